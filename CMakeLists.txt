@@ -41,6 +41,7 @@ foreach(
   broker/shard
   broker/front
   broker/client
+  broker/http
   broker/net
   broker/admin
   broker/session/tracing/otlp

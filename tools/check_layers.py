@@ -41,10 +41,11 @@ ROOMS = {
     "shard": Room("broker/shard", ("mqtt", "session", "routing", "records", "storage")),
     "front": Room("broker/front", ("session", "routing", "access", "records", "mqtt"), ("nlohmann",)),
     "client": Room("broker/client", ("mqtt",), ("nlohmann",)),
-    "net": Room("broker/net", ("os", "front", "mqtt", "access", "client"), ("asio", "openssl"), pure=False),
+    "http": Room("broker/http"),
+    "net": Room("broker/net", ("os", "front", "mqtt", "access", "client", "http"), ("asio", "openssl"), pure=False),
     "admin": Room(
         "broker/admin",
-        ("mqtt", "access", "session", "records", "shard", "front"),
+        ("mqtt", "access", "session", "records", "shard", "front", "http"),
         ("nlohmann", "prometheus"),
         pure=False,
     ),
@@ -80,7 +81,7 @@ ROOMS = {
     ),
     "cli": Room(
         "broker/cli",
-        ("os", "mqtt", "access", "crypto", "client", "net", "admin", "rocksdb", "membership", "shard_server", "peer",
+        ("os", "mqtt", "access", "crypto", "client", "http", "net", "admin", "rocksdb", "membership", "shard_server", "peer",
          "config", "node"),
         ("cli11", "nlohmann"),
         pure=False,

@@ -2,15 +2,14 @@
 
 #include <algorithm>
 #include <array>
-#include <cstdlib>
 #include <utility>
 
-#include "base/encoding/plain_text.h"
 #include "broker/admin/agent/json_values.h"
 #include "broker/admin/cluster_page.h"
 #include "broker/admin/metrics/metrics_text.h"
 #include "broker/admin/metrics/process_metrics.h"
 #include "broker/admin/page/page.h"
+#include "broker/http/parts.h"
 
 namespace godwit::admin {
 namespace {
@@ -32,24 +31,9 @@ void add_readiness(Readiness readiness, MetricSheet& sheet) {
   }
 }
 
-// Returns the highest weight that an Accept field gives to a media type by its name, or 0.
-double weight_of(std::string_view type, std::string_view accept) {
-  double highest = 0;
-  for (std::size_t at = 0; at < accept.size();) {
-    const std::string range = in_lower_case(accept.substr(at, accept.find(',', at) - at));
-    at += range.size() + 1;
-    if (without_blanks(std::string_view(range).substr(0, range.find(';'))) == type) {
-      const std::size_t weight = range.find("q=");
-      highest = std::max(highest, weight == std::string::npos
-                                      ? 1
-                                      : std::strtod(range.c_str() + weight + 2, nullptr));
-    }
-  }
-  return highest;
-}
-
 bool prefers_to_text(std::string_view type, const Request& request) {
-  return weight_of(type, request.accept) > weight_of("text/plain", request.accept);
+  const std::string_view accept = request.field("Accept");
+  return http::weight_of(type, accept) > http::weight_of("text/plain", accept);
 }
 
 Response metrics(const Operations& operations, const Request& request) {
@@ -126,7 +110,7 @@ Response index(const Operations& operations, const Request& request) {
 }  // namespace
 
 Response Handlers::handle(const Request& request) const {
-  const std::string_view path = request.target.substr(0, request.target.find('?'));
+  const std::string_view path = http::path_in(request.target);
   for (const OpenPage& page : kPages) {
     if (page.path == path) {
       return page.respond(operations_, request);

@@ -11,27 +11,13 @@
 // Owner: the application. Thread: the service thread.
 #pragma once
 
-#include <string>
-#include <string_view>
-#include <utility>
-#include <vector>
-
 #include "broker/admin/operations.h"
+#include "broker/http/message.h"
 
 namespace godwit::admin {
 
-// The handlers of pages do not see whether a request is a GET or a HEAD.
-struct Request {
-  std::string_view target;       // Includes the query, which pages ignore.
-  std::string_view accept = {};  // This is the header field.
-};
-
-struct Response {
-  unsigned status = 200;
-  std::string content_type;
-  std::string body;
-  std::vector<std::pair<std::string, std::string>> fields = {};  // Further header fields.
-};
+using http::Request;
+using http::Response;
 
 class Handlers {
  public:

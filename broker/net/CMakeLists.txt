@@ -6,10 +6,10 @@ add_room(net
           client/http_client.cc
           door/clients/event_stream.cc door/clients/local_client.cc door/clients/local_clients.cc
           door/clients/publisher.cc door/clients/queue_reader.cc door/clients/value_reader.cc
-          door/door.cc door/http/body.cc door/http/call.cc door/http/caller.cc
+          door/door.cc door/http/call.cc door/http/caller.cc
           door/http/connection.cc door/http/problem.cc
           io/handshakes.cc io/io_thread.cc io/io_thread_logins.cc io/io_thread_mail.cc
-          layers/http_message.cc layers/proxy_header.cc layers/proxy_transform.cc
+          layers/proxy_header.cc layers/proxy_transform.cc
           layers/server_layers.cc layers/stream.cc
           layers/tls/openssl_pointers.h layers/tls/tls_anchor.cc layers/tls/tls_anchor.h
           layers/tls/pem_file.cc layers/tls/tls_context.cc layers/tls/tls_file.cc layers/tls/tls_identity.cc
@@ -26,11 +26,11 @@ add_room(net
           client/http_client.h
           door/clients/event_stream.h door/clients/local_client.h door/clients/local_clients.h
           door/clients/publisher.h door/clients/queue_reader.h door/clients/value_reader.h
-          door/door.h door/http/body.h door/http/call.h door/http/caller.h door/http/connection.h
+          door/door.h door/http/call.h door/http/caller.h door/http/connection.h
           door/http/context.h door/http/probe.h door/http/problem.h door/http/responder.h
           door/limits.h door/page/documents.h
           io/authentication_service.h io/handshakes.h io/io_mail.h io/io_thread.h io/pace.h
-          layers/http_message.h layers/proxy_header.h layers/proxy_transform.h
+          layers/proxy_header.h layers/proxy_transform.h
           layers/server_layers.h layers/stream.h layers/transform.h
           layers/tls/pem_file.h layers/tls/tls_context.h layers/tls/tls_file.h layers/tls/tls_settings.h
           layers/tls/tls_transform.h
@@ -38,7 +38,7 @@ add_room(net
           layers/websocket/websocket_frame.h layers/websocket/websocket_handshake.h
           sockets/closer.h sockets/flusher.h sockets/owned_socket.h sockets/poll_timeout.h
           sockets/local_path.h sockets/poller.h sockets/reader.h sockets/rest.h sockets/socket_table.h
-  MAY_USE base os mqtt access front client
+  MAY_USE base os mqtt access front client http
   PACKAGES asio::asio OpenSSL::SSL OpenSSL::Crypto fmt::fmt)
 
 if(TARGET room_net)

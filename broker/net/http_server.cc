@@ -24,6 +24,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "broker/http/body.h"
 #include "broker/net/accept/acceptor.h"
 #include "broker/net/probe.h"
 #include "broker/net/sockets/local_path.h"
@@ -45,20 +46,19 @@ constexpr std::size_t kDiscardMax = std::size_t{64} << 10U;
 constexpr auto kHttpExhaustedPause = std::chrono::milliseconds(100);
 constexpr Duration kSweepMax = std::chrono::seconds(1);
 
-// Returns the address of a TCP peer, or the user id of a process on this machine.
-std::string peer_text(AnySocket& socket) {
+http::Peer peer_of(AnySocket& socket) {
   asio::error_code error;
   const auto any = socket.remote_endpoint(error);
   asio::ip::tcp::endpoint tcp;
   if (!error && any.protocol().family() != AF_UNIX && any.size() <= tcp.capacity()) {
     std::memcpy(tcp.data(), any.data(), any.size());
-    return endpoint_text(tcp);
+    return {endpoint_text(tcp)};
   }
   ucred process{};
   socklen_t size = sizeof(process);
   const bool is_known =
       !error && ::getsockopt(socket.native_handle(), SOL_SOCKET, SO_PEERCRED, &process, &size) == 0;
-  return is_known ? "uid " + std::to_string(process.uid) : "unknown";
+  return is_known ? http::Peer{"uid " + std::to_string(process.uid), true} : http::Peer{"unknown"};
 }
 
 }  // namespace
@@ -76,9 +76,9 @@ struct HttpServer::Parts {
     }
     AnySocket socket;
     const std::uint64_t number;
-    asio::steady_timer wake;  // It never expires; the reply of the HttpService cancels it.
-    std::optional<HttpResponse> reply;
-    bool is_admitted = false;  // The HttpService has accepted the head of the current request.
+    asio::steady_timer wake;  // It never expires; the reply of the service cancels it.
+    std::optional<http::Response> reply;
+    bool is_admitted = false;  // The service has accepted the head of the current request.
     SteadyTime deadline;
     std::string received;  // Not yet parsed; at most head_bytes_max.
   };
@@ -97,16 +97,15 @@ struct HttpServer::Parts {
   asio::awaitable<void> serve(Place place);
   // Returns false when the connection must end.
   asio::awaitable<bool> serve_one(Connection* connection);
-  asio::awaitable<bool> delegate_one(Connection* connection, HttpHead head);
-  asio::awaitable<bool> read_body(Connection* connection, HttpHead* head);
+  asio::awaitable<bool> delegate_one(Connection* connection, http::Head head);
+  asio::awaitable<bool> read_body(Connection* connection, http::Head* head, std::size_t bytes_max);
+  // Answers, and returns false.
+  asio::awaitable<bool> refuse(Connection* connection, http::Response response, bool with_body);
   asio::awaitable<bool> read_more(Connection* connection);
-  asio::awaitable<bool> answer(Connection* connection, HttpResponse response, bool with_body,
+  asio::awaitable<bool> answer(Connection* connection, http::Response response, bool with_body,
                                bool keep_alive);
-  // Discards further input before the close. Unread input would reset the connection, and the
-  // client could lose the response.
-  asio::awaitable<void> discard_rest(Connection* connection);
   void add(AnySocket socket);
-  void take_reply(std::uint64_t number, HttpResponse reply);
+  void take_reply(std::uint64_t number, http::Response reply);
   void close();
 
   const HttpServerSettings settings;
@@ -116,7 +115,7 @@ struct HttpServer::Parts {
   std::deque<AnyAcceptor> acceptors;
   std::optional<LocalPath> local;  // The Unix socket, if there is one.
   std::optional<std::string> prefix;
-  HttpService* delegate = nullptr;
+  http::Service* delegate = nullptr;
   std::list<Connection> connections;  // The connection whose request began last is last.
   std::uint64_t last_number = 0;
   asio::steady_timer sweep_timer;
@@ -191,15 +190,12 @@ asio::awaitable<bool> HttpServer::Parts::serve_one(Connection* connection) {
   }
   connection->deadline = std::chrono::steady_clock::now() + settings.request_deadline;
   while (true) {
-    auto head = parse_http_head(connection->received, settings.head_bytes_max, prefix);
+    auto head = http::parse_head(connection->received, settings.head_bytes_max, prefix);
     if (!head) {
-      if (co_await answer(connection, response_to(head.error()), true, false)) {
-        co_await discard_rest(connection);
-      }
-      co_return false;
+      co_return co_await refuse(connection, http::response_to(head.error()), true);
     }
     if (head->has_value()) {
-      const HttpHead& parsed = **head;
+      const http::Head& parsed = **head;
       connection->received.erase(0, parsed.size);
       if (prefix && parsed.request.target.starts_with(*prefix)) {
         co_return co_await delegate_one(connection, parsed);
@@ -214,22 +210,20 @@ asio::awaitable<bool> HttpServer::Parts::serve_one(Connection* connection) {
   }
 }
 
-asio::awaitable<bool> HttpServer::Parts::delegate_one(Connection* connection, HttpHead head) {
+asio::awaitable<bool> HttpServer::Parts::delegate_one(Connection* connection, http::Head head) {
   const bool with_body = head.request.method != "HEAD";
-  std::string peer = peer_text(connection->socket);
-  if (auto refusal = delegate->screen(head, peer)) {
-    if (co_await answer(connection, *std::move(refusal), with_body, false)) {
-      co_await discard_rest(connection);
-    }
-    co_return false;
+  const http::Peer peer = peer_of(connection->socket);
+  auto bytes_max = delegate->screen(head, peer);
+  if (!bytes_max) {
+    co_return co_await refuse(connection, std::move(bytes_max.error()), with_body);
   }
   connection->is_admitted = true;
-  if (!co_await read_body(connection, &head)) {
+  if (!co_await read_body(connection, &head, *bytes_max)) {
     co_return false;
   }
   connection->deadline = std::chrono::steady_clock::now() + settings.service_deadline;
-  delegate->serve(std::move(head.request), std::move(peer),
-                  [this, number = connection->number](HttpResponse reply) {
+  delegate->serve(std::move(head.request), peer,
+                  [this, number = connection->number](http::Response reply) {
                     service.post([this, number, its = std::move(reply)]() mutable {
                       take_reply(number, std::move(its));
                     });
@@ -237,7 +231,7 @@ asio::awaitable<bool> HttpServer::Parts::delegate_one(Connection* connection, Ht
   asio::error_code error;
   connection->wake.expires_at(SteadyTime::max());
   co_await connection->wake.async_wait(asio::redirect_error(asio::use_awaitable, error));
-  std::optional<HttpResponse> reply = std::exchange(connection->reply, std::nullopt);
+  std::optional<http::Response> reply = std::exchange(connection->reply, std::nullopt);
   if (!reply) {
     co_return false;
   }
@@ -245,7 +239,7 @@ asio::awaitable<bool> HttpServer::Parts::delegate_one(Connection* connection, Ht
   co_return sent&& head.keep_alive;
 }
 
-void HttpServer::Parts::take_reply(std::uint64_t number, HttpResponse reply) {
+void HttpServer::Parts::take_reply(std::uint64_t number, http::Response reply) {
   const auto connection = std::ranges::find(connections, number, &Connection::number);
   if (connection != connections.end()) {
     connection->reply = std::move(reply);
@@ -253,27 +247,26 @@ void HttpServer::Parts::take_reply(std::uint64_t number, HttpResponse reply) {
   }
 }
 
-asio::awaitable<bool> HttpServer::Parts::read_body(Connection* connection, HttpHead* head) {
-  constexpr std::string_view kContinue = "HTTP/1.1 100 Continue\r\n\r\n";
-  const std::size_t size = head->body_bytes.value();
-  const std::string* expects = find_field(head->request.fields, "Expect");
+asio::awaitable<bool> HttpServer::Parts::read_body(Connection* connection, http::Head* head,
+                                                   std::size_t bytes_max) {
   asio::error_code error;
-  if (expects != nullptr && !head->version_1_0 && list_has(*expects, "100-continue")) {
-    co_await asio::async_write(connection->socket, asio::buffer(kContinue),
+  if (head->expects_continue()) {
+    co_await asio::async_write(connection->socket, asio::buffer(http::kContinue),
                                asio::redirect_error(asio::use_awaitable, error));
   }
-  std::string& body = head->request.body;
-  while (true) {
-    const std::size_t taken = std::min(size - body.size(), connection->received.size());
-    body.append(connection->received, 0, taken);
-    connection->received.erase(0, taken);
-    if (body.size() == size) {
+  http::Body body(head->body_bytes, bytes_max);
+  for (bool is_open = true; is_open; is_open = co_await read_more(connection)) {
+    std::string_view input = connection->received;
+    if (const auto taken = body.take(input); !taken) {
+      co_return co_await refuse(connection, delegate->refuse(taken.error()), true);
+    }
+    connection->received.erase(0, connection->received.size() - input.size());
+    if (body.is_complete()) {
+      head->request.body = body.release();
       co_return connection->socket.is_open();
     }
-    if (!co_await read_more(connection)) {
-      co_return false;
-    }
   }
+  co_return false;
 }
 
 asio::awaitable<bool> HttpServer::Parts::read_more(Connection* connection) {
@@ -287,10 +280,10 @@ asio::awaitable<bool> HttpServer::Parts::read_more(Connection* connection) {
   co_return !error;
 }
 
-asio::awaitable<bool> HttpServer::Parts::answer(Connection* connection, HttpResponse response,
+asio::awaitable<bool> HttpServer::Parts::answer(Connection* connection, http::Response response,
                                                 bool with_body, bool keep_alive) {
   probe.answered(response.status);
-  const std::string text = format_http(response, with_body, keep_alive);
+  const std::string text = http::format_response(response, with_body, keep_alive);
   connection->deadline = std::chrono::steady_clock::now() + settings.request_deadline;
   asio::error_code error;
   co_await asio::async_write(connection->socket, asio::buffer(text),
@@ -298,7 +291,10 @@ asio::awaitable<bool> HttpServer::Parts::answer(Connection* connection, HttpResp
   co_return !error;
 }
 
-asio::awaitable<void> HttpServer::Parts::discard_rest(Connection* connection) {
+asio::awaitable<bool> HttpServer::Parts::refuse(Connection* connection, http::Response response,
+                                                bool with_body) {
+  co_await answer(connection, std::move(response), with_body, false);
+  // Unread input would reset the connection, and the client could lose the response.
   asio::error_code error;
   connection->socket.shutdown(AnySocket::shutdown_send, error);
   std::array<char, 4096> discarded{};
@@ -307,6 +303,7 @@ asio::awaitable<void> HttpServer::Parts::discard_rest(Connection* connection) {
     total += co_await connection->socket.async_read_some(
         asio::buffer(discarded), asio::redirect_error(asio::use_awaitable, error));
   }
+  co_return false;
 }
 
 void HttpServer::Parts::close() {
@@ -371,7 +368,7 @@ Result<void> HttpServer::listen_locally(const std::string& path) {
   return {};
 }
 
-void HttpServer::delegate(std::string prefix, HttpService& service) {
+void HttpServer::delegate(std::string prefix, http::Service& service) {
   parts_->prefix = std::move(prefix);
   parts_->delegate = &service;
 }

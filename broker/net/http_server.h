@@ -20,9 +20,9 @@
 #include "base/result.h"
 #include "base/telemetry/metrics.h"
 #include "base/time.h"
+#include "broker/http/service.h"
 #include "broker/net/accept/listen_error.h"
 #include "broker/net/accept/service_thread.h"
-#include "broker/net/layers/http_message.h"
 
 namespace godwit::net {
 
@@ -35,24 +35,11 @@ struct HttpServerSettings {
   Duration idle_deadline = std::chrono::seconds(10);
   // A request may take this long from its first byte to its last, and so may the response.
   Duration request_deadline = std::chrono::seconds(10);
-  // An HttpService has this long for its response.
+  // A service has this long for its response.
   Duration service_deadline = std::chrono::seconds(30);
 };
 
-using HttpHandler = std::function<HttpResponse(const HttpRequest&)>;
-
-// An HttpService takes requests with any method and with bodies, and may answer later. The server
-// calls it on the service thread.
-class HttpService {
- public:
-  virtual ~HttpService() = default;
-  // Returns a refusal, before any of the body is read. It must refuse a body of unknown length.
-  [[nodiscard]] virtual std::optional<HttpResponse> screen(const HttpHead& head,
-                                                           std::string_view peer) = 0;
-  // Any thread may call `reply` once, for as long as the server exists.
-  virtual void serve(HttpRequest request, std::string peer,
-                     std::function<void(HttpResponse)> reply) = 0;
-};
+using HttpHandler = std::function<http::Response(const http::Request&)>;
 
 class HttpServer {
  public:
@@ -67,7 +54,7 @@ class HttpServer {
   // and `close` removes it.
   [[nodiscard]] Result<void> listen_locally(const std::string& path);
   // Leaves the targets that begin with `prefix` to `service`, which outlives the server.
-  void delegate(std::string prefix, HttpService& service);
+  void delegate(std::string prefix, http::Service& service);
   void start();
   // Closes all connections. This also happens when the service thread stops.
   void close();

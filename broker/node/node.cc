@@ -263,7 +263,7 @@ void Node::build_administration(config::Origins origins) {
   administration_->set_tokens(files_.tokens, config_);
   for (net::HttpServer* server : {http_.get(), control_.get()}) {
     if (server != nullptr) {
-      administration_->serve_by(*server, server == control_.get());
+      administration_->serve_by(*server);
     }
   }
   reload_ = std::make_unique<Reload>(
@@ -370,7 +370,7 @@ void Node::build_http() {
   }
   net::HttpServerSettings settings;
   settings.connections_max = config_.http.connections_max;
-  auto handle = [this](const net::HttpRequest& request) { return open_page(*handlers_, request); };
+  auto handle = [this](const http::Request& request) { return handlers_->handle(request); };
   http_ =
       std::make_unique<net::HttpServer>(settings, service_, std::move(handle), service_metrics_);
 }
@@ -387,7 +387,7 @@ void Node::build_control() {
         config_.cluster, ClusterSteering::Needs{shards_->cluster(), receivers(), needs_.clock,
                                                 random_, service_metrics_, log_});
   }
-  auto handle = [this](const net::HttpRequest& request) { return open_page(*handlers_, request); };
+  auto handle = [this](const http::Request& request) { return handlers_->handle(request); };
   control_ = std::make_unique<net::HttpServer>(
       net::HttpServerSettings{.connections_max = kControlConnectionsMax}, service_,
       std::move(handle), control_metrics_);

@@ -9,6 +9,7 @@
 #include "broker/admin/api/arguments.h"
 #include "broker/admin/api/call.h"
 #include "broker/admin/api/openapi.h"
+#include "broker/http/parts.h"
 
 namespace godwit::admin {
 namespace {
@@ -23,14 +24,15 @@ tl::unexpected<Problem> too_busy() {
 
 // A browser on this machine sends requests for any site that it shows. Such a request has the site
 // in its Origin, or in its Host if the site has pointed its own name at a loopback address.
-bool is_from_this_machine(const ApiRequest& request) {
-  const std::string host = in_lower_case(request.host);
+bool is_from_this_machine(const Request& request) {
+  const std::string host = in_lower_case(request.field("Host"));
   const std::string_view name =
       std::string_view(host).substr(0, host.starts_with('[') ? host.find(']') + 1 : host.find(':'));
   const bool is_loopback =
       name == "localhost" || name == "[::1]" ||
       (name.starts_with("127.") && name.find_first_not_of("0123456789.") == std::string_view::npos);
-  return is_loopback && (request.origin.empty() || request.origin == "http://" + host);
+  const std::string_view origin = request.field("Origin");
+  return is_loopback && (origin.empty() || origin == "http://" + host);
 }
 
 // Returns the arguments that are no secret and no payload.
@@ -62,9 +64,8 @@ Api::Api(const Needs& needs) : needs_(needs) {
   }
 }
 
-Outcome<Operator> Api::authenticate(const ApiRequest& request) const {
-  constexpr std::string_view kScheme = "bearer ";
-  if (request.is_local) {
+Outcome<Operator> Api::authenticate(const Request& request, const http::Peer& peer) const {
+  if (peer.is_local) {
     return Operator{"(local)", Role::kAll};
   }
   if (is_open_) {
@@ -80,20 +81,19 @@ Outcome<Operator> Api::authenticate(const ApiRequest& request) const {
                    "This node knows no token. Make one with `godwit token`, and name its file in "
                    "http.tokens_file.");
   }
-  const std::string_view field = request.authorization;
-  if (in_lower_case(field.substr(0, kScheme.size())) != kScheme) {
+  const auto token = http::credentials_in(request.field("Authorization"), "Bearer");
+  if (!token) {
     return problem(kUnauthenticated, "Send the header field `Authorization: Bearer TOKEN`.");
   }
-  const Operator* who =
-      tokens_.find(needs_.sha256.hash(as_bytes(without_blanks(field.substr(kScheme.size())))));
+  const Operator* who = tokens_.find(needs_.sha256.hash(as_bytes(*token)));
   if (who == nullptr) {
     return problem(kUnauthenticated, "The token is not in this node's http.tokens_file.");
   }
   return *who;
 }
 
-Outcome<Api::Admitted> Api::admit(const ApiRequest& request) const {
-  auto who = authenticate(request);
+Outcome<Api::Admitted> Api::admit(const Request& request, const http::Peer& peer) const {
+  auto who = authenticate(request, peer);
   if (!who) {
     return fail(std::move(who.error()));
   }
@@ -110,61 +110,73 @@ Outcome<Api::Admitted> Api::admit(const ApiRequest& request) const {
     return problem(kForbidden, fmt::format("This needs the role {}, and the token {} has {}.",
                                            name_of((*route)->role), who->name, name_of(who->role)));
   }
-  if (!request.body_bytes) {
-    return problem(kNoLength, "A body in chunks is not taken.");
-  }
-  // Only a publish needs a large body.
-  constexpr std::size_t kSmallBodyBytesMax = std::size_t{256} << 10U;
-  const std::size_t bytes_max = (*route)->path == "publish" ? kBodyBytesMax : kSmallBodyBytesMax;
-  if (*request.body_bytes > bytes_max) {
-    return problem(kTooLarge, fmt::format("This request takes at most {} bytes.", bytes_max));
-  }
   return Admitted{*route, *std::move(who)};
 }
 
-std::optional<Response> Api::screen(const ApiRequest& request) {
+Result<std::size_t, Response> Api::screen(const http::Head& head, const http::Peer& peer) {
+  const Request& request = head.request;
   if (request.target == std::string(kApiPrefix) + "openapi.json" &&
       (request.method == "GET" || request.method == "HEAD")) {
-    return count(Response{200, "application/json", openapi_document()});
+    return fail(count(Response{200, "application/json", openapi_document()}));
   }
-  const auto admitted = admit(request);
-  return admitted ? std::nullopt : std::optional(refuse(request, admitted.error()));
+  const auto admitted = admit(request, peer);
+  if (!admitted) {
+    return fail(refuse(request, peer, admitted.error()));
+  }
+  if (!head.has_readable_body()) {
+    return fail(count(problem(kNoLength, "The only Transfer-Encoding is `chunked`, in HTTP/1.1.")));
+  }
+  // Only a publish needs a large body.
+  constexpr std::size_t kSmallBodyBytesMax = std::size_t{256} << 10U;
+  const std::size_t bytes_max =
+      admitted->route->path == "publish" ? kBodyBytesMax : kSmallBodyBytesMax;
+  if (head.body_bytes > bytes_max) {
+    return fail(
+        count(problem(kTooLarge, fmt::format("This request takes at most {} bytes.", bytes_max))));
+  }
+  return bytes_max;
 }
 
-Response Api::refuse(const ApiRequest& request, const Problem& why) {
+Response Api::refuse(const http::Refusal& refusal) {
+  return count(problem(refusal.status == kTooLarge.status ? kTooLarge : kInvalid,
+                       fmt::format("The request is refused: {}.", refusal.what)));
+}
+
+Response Api::refuse(const Request& request, const http::Peer& peer, const Problem& why) {
   if (why.kind.status == kUnauthenticated.status || why.kind.status == kForbidden.status) {
     needs_.log.client_event(LogLevel::kWarn, "admin_refused",
-                            {{"peer", request.peer}, {"detail", why.detail}});
+                            {{"peer", peer.name}, {"detail", why.detail}});
   }
   Response response = count(fail(why));
   if (why.kind.status == kWrongMethod.status) {
     std::vector<std::string_view> methods;
     std::ranges::transform(routes_at(request.target), std::back_inserter(methods), &Route::method);
-    response.fields.emplace_back("Allow", fmt::to_string(fmt::join(methods, ", ")));
+    response.fields.push_back({"Allow", fmt::to_string(fmt::join(methods, ", "))});
   } else if (why.kind.status == kUnauthenticated.status) {
-    response.fields.emplace_back("WWW-Authenticate", "Bearer");
+    response.fields.push_back({"WWW-Authenticate", "Bearer"});
   }
   return response;
 }
 
-void Api::serve(ApiRequest request, const std::function<void(Response)>& reply) {
+void Api::serve(Request request, const http::Peer& peer, std::function<void(Response)> reply) {
   // The tokens may have changed while the body arrived.
-  auto admitted = admit(request);
+  auto admitted = admit(request, peer);
   if (!admitted) {
-    reply(refuse(request, admitted.error()));
+    reply(refuse(request, peer, admitted.error()));
     return;
   }
   const Instant until = needs_.agent.host().now() + kWaitingTime;
-  if (!workers_.post([this, its = *std::move(admitted), whole = std::move(request), reply, until] {
-        const bool is_late =
-            needs_.agent.visits().is_stopping() || needs_.agent.host().now() > until;
-        reply(is_late ? count(too_busy()) : run(its, whole));
-      })) {
+  if (!workers_.post(
+          [this, its = *std::move(admitted), whole = std::move(request), peer, reply, until] {
+            const bool is_late =
+                needs_.agent.visits().is_stopping() || needs_.agent.host().now() > until;
+            reply(is_late ? count(too_busy()) : run(its, whole, peer));
+          })) {
     reply(count(too_busy()));
   }
 }
 
-Response Api::run(const Admitted& admitted, const ApiRequest& request) {
+Response Api::run(const Admitted& admitted, const Request& request, const http::Peer& peer) {
   const Route& route = *admitted.route;
   const auto arguments = read_arguments(route, request.target, request.body);
   if (!arguments) {
@@ -175,7 +187,7 @@ Response Api::run(const Admitted& admitted, const ApiRequest& request) {
   Outcome<Response> outcome = may_begin ? route.handler->respond(call) : fail(may_begin.error());
   if (route.is_audited) {
     needs_.audit.info("admin_act", {{"who", admitted.who.name},
-                                    {"peer", request.peer},
+                                    {"peer", peer.name},
                                     {"act", fmt::format("{} {}", route.method, route.path)},
                                     {"arguments", audited_arguments(route, *arguments)},
                                     {"outcome", outcome ? kDone : outcome.error().kind.name}});
@@ -191,7 +203,7 @@ Response Api::count(Outcome<Response> outcome) {
   Response response = outcome ? *std::move(outcome)
                               : Response{outcome.error().kind.status, "application/problem+json",
                                          problem_document(outcome.error())};
-  response.fields.emplace_back("X-Content-Type-Options", "nosniff");
+  response.fields.push_back({"X-Content-Type-Options", "nosniff"});
   return response;
 }
 

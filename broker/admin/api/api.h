@@ -7,8 +7,6 @@
 #include <functional>
 #include <map>
 #include <mutex>
-#include <optional>
-#include <string>
 #include <string_view>
 
 #include "base/telemetry/log.h"
@@ -17,22 +15,11 @@
 #include "broker/admin/api/route.h"
 #include "broker/admin/handlers.h"
 #include "broker/admin/workers.h"
+#include "broker/http/service.h"
 
 namespace godwit::admin {
 
-struct ApiRequest {
-  std::string method;
-  std::string target;  // It begins with kApiPrefix.
-  std::string authorization;
-  std::string host;  // This field and the next are those of the head, or empty.
-  std::string origin;
-  std::string peer;
-  bool is_local = false;  // It has come through the socket, whose file mode is the check.
-  std::optional<std::size_t> body_bytes = 0;  // It is empty if the length is not announced.
-  std::string body = {};
-};
-
-class Api {
+class Api final : public http::Service {
  public:
   static constexpr std::size_t kBodyBytesMax = std::size_t{8} << 20U;
 
@@ -46,16 +33,16 @@ class Api {
   };
   explicit Api(const Needs& needs);
 
-  // The service thread calls these three functions.
+  // The service thread calls these four functions.
   // If the API `is_open`, programs of this machine need no token; it then listens on loopback only.
   void set_tokens(Tokens tokens, bool is_open) {
     tokens_ = std::move(tokens);
     is_open_ = is_open;
   }
-  // Returns the response to a request that is decided without its body.
-  [[nodiscard]] std::optional<Response> screen(const ApiRequest& request);
-  // Calls `reply` once, on any thread.
-  void serve(ApiRequest request, const std::function<void(Response)>& reply);
+  [[nodiscard]] Result<std::size_t, Response> screen(const http::Head& head,
+                                                     const http::Peer& peer) override;
+  [[nodiscard]] Response refuse(const http::Refusal& refusal) override;
+  void serve(Request request, const http::Peer& peer, std::function<void(Response)> reply) override;
 
   // Returns when no handler runs. The owner calls it after Visits::stop.
   void stop() { workers_.stop(); }
@@ -66,10 +53,12 @@ class Api {
     Operator who;
   };
 
-  [[nodiscard]] Outcome<Operator> authenticate(const ApiRequest& request) const;
-  [[nodiscard]] Outcome<Admitted> admit(const ApiRequest& request) const;
-  [[nodiscard]] Response refuse(const ApiRequest& request, const Problem& why);
-  [[nodiscard]] Response run(const Admitted& admitted, const ApiRequest& request);
+  [[nodiscard]] Outcome<Operator> authenticate(const Request& request,
+                                               const http::Peer& peer) const;
+  [[nodiscard]] Outcome<Admitted> admit(const Request& request, const http::Peer& peer) const;
+  [[nodiscard]] Response refuse(const Request& request, const http::Peer& peer, const Problem& why);
+  [[nodiscard]] Response run(const Admitted& admitted, const Request& request,
+                             const http::Peer& peer);
   [[nodiscard]] Response count(Outcome<Response> outcome);
 
   const Needs needs_;

@@ -10,6 +10,7 @@
 #include "base/encoding/percent.h"
 #include "base/encoding/split.h"
 #include "broker/admin/agent/json_values.h"
+#include "broker/http/parts.h"
 #include "broker/mqtt/text/topic.h"
 #include "broker/mqtt/text/utf8.h"
 
@@ -19,7 +20,7 @@ namespace {
 using Type = Parameter::Type;
 
 std::vector<std::string_view> segments_of(std::string_view target) {
-  return split(target.substr(0, target.find('?')).substr(kApiPrefix.size()), '/');
+  return split(http::path_in(target).substr(kApiPrefix.size()), '/');
 }
 
 std::optional<std::string> normal_host(std::string_view text) {
@@ -111,17 +112,11 @@ Outcome<void> read_escaped(const Route& route, Route::Place place, std::string_v
   if (!parameter) {
     return fail(parameter.error());
   }
-  std::string with_blanks(escaped);
-  if (place == Route::Place::kQuery) {
-    std::ranges::replace(with_blanks, '+', ' ');
-  }
-  const auto text = percent_decoded(with_blanks);
+  const auto text = place == Route::Place::kQuery
+                        ? http::query_decoded(escaped, (*parameter)->type == Type::kFilter)
+                        : percent_decoded(escaped);
   if (!text || all.contains(name)) {
     return problem(kInvalid, fmt::format("`{}` comes twice, or has a % without two digits.", name));
-  }
-  if ((*parameter)->type == Type::kFilter && std::ranges::count(split(*text, '/'), " ") > 0 &&
-      escaped.find('+') != std::string_view::npos) {
-    return problem(kInvalid, "In a query, write the wildcard + as %2B, and a blank as %20.");
   }
   all[std::string(name)] = typed_argument(**parameter, *text);
   return {};
@@ -137,14 +132,8 @@ Outcome<void> read_target(const Route& route, std::string_view target, Json& all
                           wanted[index].substr(1, wanted[index].size() - 2), given[index], all);
     }
   }
-  const std::size_t mark = target.find('?');
-  for (const std::string_view pair :
-       split(mark == std::string_view::npos ? "" : target.substr(mark + 1), '&')) {
-    const std::string_view name = pair.substr(0, pair.find('='));
-    if (read && !pair.empty()) {
-      read = read_escaped(route, Route::Place::kQuery, name,
-                          pair.substr(std::min(pair.size(), name.size() + 1)), all);
-    }
+  for (const auto& [name, escaped] : http::query_in(target)) {
+    read = read ? read_escaped(route, Route::Place::kQuery, name, escaped, all) : read;
   }
   return read;
 }

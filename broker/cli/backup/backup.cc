@@ -125,9 +125,9 @@ class BackupOutput {
 // A node of 0.2.0 takes no offset, and would answer a repeated request with the next piece.
 Result<void> fetch_pieces(const RunningNode& node, const std::string& path, bool takes_offset,
                           BackupOutput& output) {
-  net::HttpRequest request{"POST",
-                           std::string(admin::kApiPrefix) + path + "/next",
-                           {{"Content-Type", "application/json"}}};
+  http::Request request{"POST",
+                        std::string(admin::kApiPrefix) + path + "/next",
+                        {{"Content-Type", "application/json"}}};
   while (true) {
     if (takes_offset) {
       request.body = admin::text_of(admin::Json{{"offset", output.written_bytes()}});

@@ -73,7 +73,7 @@ Result<RunningNode, Problems> RunningNode::find(const config::ConfigSources& sou
   return node;
 }
 
-Result<std::string, ApiFailure> RunningNode::fetch(net::HttpRequest request) const {
+Result<std::string, ApiFailure> RunningNode::fetch(http::Request request) const {
   // The node itself gives up on a request earlier, and says why.
   constexpr Duration kAnswerDeadline = std::chrono::seconds(20);
   const os::BootClock clock;
@@ -106,8 +106,7 @@ Result<std::string, ApiFailure> RunningNode::fetch(net::HttpRequest request) con
                          response->status});
 }
 
-Result<std::string, ApiFailure> RunningNode::fetch_patiently(
-    const net::HttpRequest& request) const {
+Result<std::string, ApiFailure> RunningNode::fetch_patiently(const http::Request& request) const {
   constexpr int kAttemptsMax = 6;
   constexpr Duration kPauseStep = std::chrono::milliseconds(100);
   for (int attempt = 1;; ++attempt) {
@@ -122,7 +121,7 @@ Result<std::string, ApiFailure> RunningNode::fetch_patiently(
 
 Result<admin::Json, ApiFailure> RunningNode::call(std::string_view method, std::string_view path,
                                                   const admin::Json& body) const {
-  net::HttpRequest request{std::string(method), std::string(admin::kApiPrefix).append(path)};
+  http::Request request{std::string(method), std::string(admin::kApiPrefix).append(path)};
   if (!body.empty()) {
     request.fields.push_back({"Content-Type", "application/json"});
     request.body = admin::text_of(body);

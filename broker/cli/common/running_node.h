@@ -8,8 +8,8 @@
 
 #include "broker/admin/agent/json_values.h"
 #include "broker/cli/common/subcommand.h"
+#include "broker/http/message.h"
 #include "broker/net/client/client_socket.h"
-#include "broker/net/layers/http_message.h"
 
 namespace godwit::cli {
 
@@ -26,10 +26,9 @@ class RunningNode {
                                                           const RemoteNode& remote);
 
   // Returns the body of a response with the status 200.
-  [[nodiscard]] Result<std::string, ApiFailure> fetch(net::HttpRequest request) const;
+  [[nodiscard]] Result<std::string, ApiFailure> fetch(http::Request request) const;
   // Asks again a few times if the answer is lost or cut off. The request must be safe to repeat.
-  [[nodiscard]] Result<std::string, ApiFailure> fetch_patiently(
-      const net::HttpRequest& request) const;
+  [[nodiscard]] Result<std::string, ApiFailure> fetch_patiently(const http::Request& request) const;
   // `path` follows admin::kApiPrefix. The result is an object.
   [[nodiscard]] Result<admin::Json, ApiFailure> call(std::string_view method, std::string_view path,
                                                      const admin::Json& body = {}) const;

@@ -46,12 +46,12 @@ Result<std::string> read_response(int socket, const Clock& clock, Instant deadli
 }
 
 // RFC 9112 section 8: a closed connection does not make a body complete.
-Result<void> check_length(const std::vector<HttpField>& fields, std::size_t body_bytes) {
+Result<void> check_length(const std::vector<http::Field>& fields, std::size_t body_bytes) {
   for (const auto& [name, value] : fields) {
-    if (http_names_equal(name, "Transfer-Encoding")) {
+    if (http::names_equal(name, "Transfer-Encoding")) {
       return fail(Error{"its answer has a Transfer-Encoding, which was not asked for"});
     }
-    if (!http_names_equal(name, "Content-Length")) {
+    if (!http::names_equal(name, "Content-Length")) {
       continue;
     }
     const std::string_view digits = value;
@@ -68,18 +68,18 @@ Result<void> check_length(const std::vector<HttpField>& fields, std::size_t body
   return {};
 }
 
-Result<HttpResponse> parse_response(const std::string& text) {
+Result<http::Response> parse_response(const std::string& text) {
   constexpr std::string_view kEndOfHead = "\r\n\r\n";
   constexpr std::size_t kStatusAt = std::string_view("HTTP/1.1 ").size();
   const std::size_t end = text.find(kEndOfHead);
-  HttpResponse response;
+  http::Response response;
   if (!text.starts_with("HTTP/1.") || end == std::string::npos || end < kStatusAt ||
       std::from_chars(&text[kStatusAt], &text[end], response.status).ec != std::errc()) {
     return fail(Error{"it does not answer in HTTP"});
   }
   const std::size_t first_line = text.find("\r\n");
   const auto fields =
-      parse_http_fields(std::string_view(text).substr(first_line + 2, end - first_line));
+      http::parse_fields(std::string_view(text).substr(first_line + 2, end - first_line));
   if (!fields) {
     return fail(Error{"it does not answer in HTTP"});
   }
@@ -102,8 +102,8 @@ void send_request(int socket, std::string_view rest, const Clock& clock, Instant
 }
 
 // HTTP/1.0 rules out a chunked body.
-Result<HttpResponse> exchange(const OwnedSocket& socket, const HttpRequest& request,
-                              std::string_view host, const Clock& clock, Instant deadline) {
+Result<http::Response> exchange(const OwnedSocket& socket, const http::Request& request,
+                                std::string_view host, const Clock& clock, Instant deadline) {
   std::string text =
       fmt::format("{} {} HTTP/1.0\r\nHost: {}\r\n", request.method, request.target, host);
   for (const auto& [name, value] : request.fields) {
@@ -135,8 +135,8 @@ Result<std::string> http_get(const ServerAddress& server, std::string_view path,
   return std::move(response->body);
 }
 
-Result<HttpResponse> http_remotely(const ServerAddress& server, const HttpRequest& request,
-                                   const Clock& clock, Instant deadline) {
+Result<http::Response> http_remotely(const ServerAddress& server, const http::Request& request,
+                                     const Clock& clock, Instant deadline) {
   const auto socket = connect_to(server, clock, deadline);
   if (!socket) {
     return fail(socket.error());
@@ -146,8 +146,8 @@ Result<HttpResponse> http_remotely(const ServerAddress& server, const HttpReques
   return response ? std::move(response) : fail(Error{host + ": " + response.error().text});
 }
 
-Result<HttpResponse> http_locally(const std::string& path, const HttpRequest& request,
-                                  const Clock& clock, Instant deadline) {
+Result<http::Response> http_locally(const std::string& path, const http::Request& request,
+                                    const Clock& clock, Instant deadline) {
   const auto local = LocalPath::open(path);
   if (!local) {
     return fail(local.error());

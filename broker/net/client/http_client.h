@@ -9,8 +9,8 @@
 
 #include "base/result.h"
 #include "base/time.h"
+#include "broker/http/message.h"
 #include "broker/net/client/client_socket.h"
-#include "broker/net/layers/http_message.h"
 
 namespace godwit::net {
 
@@ -23,10 +23,11 @@ inline constexpr std::size_t kPageBytesMax = std::size_t{32} << 20U;
 
 // These send a request to a server, or to the Unix socket at `path`. They return the status and
 // body of any response. The request's fields must be valid.
-[[nodiscard]] Result<HttpResponse> http_remotely(const ServerAddress& server,
-                                                 const HttpRequest& request, const Clock& clock,
-                                                 Instant deadline);
-[[nodiscard]] Result<HttpResponse> http_locally(const std::string& path, const HttpRequest& request,
-                                                const Clock& clock, Instant deadline);
+[[nodiscard]] Result<http::Response> http_remotely(const ServerAddress& server,
+                                                   const http::Request& request, const Clock& clock,
+                                                   Instant deadline);
+[[nodiscard]] Result<http::Response> http_locally(const std::string& path,
+                                                  const http::Request& request, const Clock& clock,
+                                                  Instant deadline);
 
 }  // namespace godwit::net

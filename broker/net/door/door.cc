@@ -20,8 +20,8 @@ struct Door::Parts {
         context{front.gateway_port(), DoorProbe(needs.metrics)},
         clients(context, front, settings.id_key, needs.withdraw_login) {}
 
-  void route(DoorConnection& caller, const HttpRequest& request);
-  void serve(DoorConnection& caller, const HttpRequest& request);
+  void route(DoorConnection& caller, const http::Request& request);
+  void serve(DoorConnection& caller, const http::Request& request);
   void sweep();
   // Empties a list, to which the visit may add new entries.
   template <class Visit>
@@ -41,7 +41,7 @@ struct Door::Parts {
   std::vector<ConnectionIndex> working;
 };
 
-void Door::Parts::route(DoorConnection& caller, const HttpRequest& request) {
+void Door::Parts::route(DoorConnection& caller, const http::Request& request) {
   auto cors = check_origin(request, settings.origins.at(caller.listener()));
   if (!cors) {
     return caller.refuse(cors.error());
@@ -68,7 +68,7 @@ void Door::Parts::route(DoorConnection& caller, const HttpRequest& request) {
   caller.answer({.status = 204});
 }
 
-void Door::Parts::serve(DoorConnection& caller, const HttpRequest& request) {
+void Door::Parts::serve(DoorConnection& caller, const http::Request& request) {
   const DoorCall::Kind kind = caller.request().call.kind;
   context.probe.requests[kind]->increment();
   if (kind == DoorCall::kDescribe) {
@@ -81,9 +81,7 @@ void Door::Parts::serve(DoorConnection& caller, const HttpRequest& request) {
          .content_type = "text/html; charset=utf-8",
          .fields = fmt::format("Content-Security-Policy: {}\r\n", page.content_security_policy)});
   }
-  const std::string* field = find_field(request.fields, "Authorization");
-  if (const auto client =
-          clients.for_request(caller, field == nullptr ? std::string_view() : *field)) {
+  if (const auto client = clients.for_request(caller, request.field("Authorization"))) {
     caller.hand_to(**client);
   } else {
     caller.refuse(client.error());

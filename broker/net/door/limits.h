@@ -11,8 +11,6 @@ namespace godwit::net {
 
 struct DoorLimits {
   static constexpr std::size_t kHeadBytes = std::size_t{16} << 10U;
-  // A line with a chunk's size and extensions has this limit, and so have all trailers together.
-  static constexpr std::size_t kChunkLineBytes = 1'024;
   // A request of this size passes a full budget. Only a message may have a longer body.
   static constexpr std::size_t kShortBytes = 1'024;
   // This many clients stay connected for later requests. Each further request logs in by itself.

@@ -5,9 +5,9 @@
 #include <string>
 
 #include "base/check.h"
+#include "broker/http/body.h"
 #include "broker/mqtt/codec/decoder.h"
 #include "broker/mqtt/codec/encoder.h"
-#include "broker/net/door/http/body.h"
 #include "broker/net/door/http/call.h"
 #include "broker/net/door/http/caller.h"
 #include "broker/net/door/limits.h"
@@ -21,18 +21,18 @@ constexpr mqtt::CodecLimits kSmallLimits{.topic_levels_max = 4, .user_properties
 struct BodyOutcome {
   std::string text;
   std::optional<std::size_t> end;
-  std::optional<DoorProblem::Kind> problem;
+  std::optional<unsigned> problem;
   bool operator==(const BodyOutcome&) const = default;
 };
 
-BodyOutcome read_body(const HttpHead& head, std::string_view wire, std::size_t piece) {
-  RequestBody body(head.body_bytes, kBodyBytesMax);
+BodyOutcome read_body(const http::Head& head, std::string_view wire, std::size_t piece) {
+  http::Body body(head.body_bytes, kBodyBytesMax);
   std::size_t used = 0;
   for (std::size_t arrived = 0; arrived < wire.size() && !body.is_complete();) {
     arrived = std::min(arrived + piece, wire.size());
     std::string_view input = wire.substr(used, arrived - used);
     if (const auto taken = body.take(input); !taken) {
-      return {.problem = taken.error().kind};
+      return {.problem = taken.error().status};
     }
     used = arrived - input.size();
     CHECK(body.text().size() <= kBodyBytesMax);
@@ -60,23 +60,23 @@ void check_call(const DoorCall& call) {
 }
 
 void check_request(std::string_view wire) {
-  const auto head = parse_http_head(wire, DoorLimits::kHeadBytes, "");
+  const auto head = http::parse_head(wire, DoorLimits::kHeadBytes, "");
   if (!head || !head->has_value() || (*head)->body_bytes > kBodyBytesMax) {
     return;
   }
   wire.remove_prefix((*head)->size);
   CHECK(read_body(**head, wire, wire.size()) == read_body(**head, wire, 1 + wire.size() % 7));
-  const HttpRequest& request = (*head)->request;
+  const http::Request& request = (*head)->request;
   if (const auto call = parse_call(request, kSmallLimits)) {
     check_call(*call);
   }
-  if (const std::string* field = find_field(request.fields, "Authorization")) {
+  if (const std::string* field = http::find_field(request.fields, "Authorization")) {
     const auto login = login_of(*field);
     CHECK(!login || client::check(*login));
   }
   const std::string allowed = "http://a";
   const std::string cors = check_origin(request, {&allowed, 1}).value_or("");
-  CHECK(cors.empty() || http_names_equal(parse_http_fields(cors)->front().value, allowed));
+  CHECK(cors.empty() || http::names_equal(http::parse_fields(cors)->front().value, allowed));
 }
 
 }  // namespace

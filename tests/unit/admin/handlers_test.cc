@@ -22,7 +22,9 @@ class FakeOperations final : public Operations {
 
 class HandlersTest : public testing::Test {
  protected:
-  [[nodiscard]] Response get(std::string_view target) const { return handlers_.handle({target}); }
+  [[nodiscard]] Response get(std::string_view target) const {
+    return handlers_.handle({"GET", std::string(target)});
+  }
 
   FakeOperations operations_;
   Handlers handlers_{operations_};
@@ -137,7 +139,9 @@ TEST_F(HandlersTest, anything_else_is_not_found) {
 
 TEST_F(HandlersTest, the_accept_field_chooses_the_format) {
   const auto type = [&](std::string_view target, std::string_view accept) {
-    const std::string whole = handlers_.handle({target, accept}).content_type;
+    const std::string whole =
+        handlers_.handle({"GET", std::string(target), {{"Accept", std::string(accept)}}})
+            .content_type;
     return whole.substr(0, whole.find(';'));
   };
   EXPECT_EQ(type("/", "text/html,application/xml;q=0.9,*/*;q=0.8"), "text/html");

@@ -21,8 +21,8 @@ class HttpServerTest : public testing::Test {
   void start(const HttpServerSettings& settings = {}) {
     server_ = std::make_unique<HttpServer>(
         settings, service_,
-        [](const HttpRequest& request) {
-          return HttpResponse{200, "text/plain", request.method + ' ' + request.target};
+        [](const http::Request& request) {
+          return http::Response{200, "text/plain", request.method + ' ' + request.target};
         },
         metrics_);
     const auto address = server_->listen("127.0.0.1", 0);
@@ -145,7 +145,7 @@ TEST_F(HttpServerTest, stopping_cuts_open_connections) {
 TEST_F(HttpServerTest, an_address_in_use_is_an_error_with_the_address) {
   start();
   HttpServer other(
-      {}, service_, [](const HttpRequest&) { return HttpResponse{}; }, metrics_);
+      {}, service_, [](const http::Request&) { return http::Response{}; }, metrics_);
   const auto address = other.listen("127.0.0.1", port_);
   ASSERT_FALSE(address);
   EXPECT_TRUE(contains(address.error().text, "127.0.0.1:" + std::to_string(port_)));

@@ -9,6 +9,7 @@
 #include "base/encoding/base64.h"
 #include "base/encoding/percent.h"
 #include "base/encoding/split.h"
+#include "broker/http/parts.h"
 #include "broker/mqtt/codec/properties.h"
 #include "broker/mqtt/text/topic.h"
 #include "broker/mqtt/text/utf8.h"
@@ -20,8 +21,6 @@ namespace {
 // A Flaw ends a sentence about a part of the request. It is empty if the part is valid.
 using Flaw = std::string;
 
-std::string_view path_in(std::string_view target) { return target.substr(0, target.find('?')); }
-
 bool has_path(const DoorRoute& route, std::string_view path) {
   const std::string_view fixed = route.path.substr(0, route.path.find('{'));
   return fixed == route.path ? path == fixed : path.starts_with(fixed);
@@ -29,20 +28,6 @@ bool has_path(const DoorRoute& route, std::string_view path) {
 
 Flaw flaw_of(std::optional<mqtt::TopicError> error) {
   return error ? fmt::format("is not valid: {}", mqtt::explain(*error)) : Flaw();
-}
-
-// A query writes a blank as `+`. People type the wildcard of a filter without an escape, so there
-// a `+` that is a whole level stays.
-std::optional<std::string> query_decoded(std::string_view raw, bool is_filter) {
-  std::string text(raw);
-  for (std::size_t at = 0; at < raw.size(); ++at) {
-    const bool is_level =
-        (at == 0 || raw[at - 1] == '/') && (at + 1 == raw.size() || raw[at + 1] == '/');
-    if (raw[at] == '+' && !(is_filter && is_level)) {
-      text[at] = ' ';
-    }
-  }
-  return percent_decoded(text);
 }
 
 Flaw read_number(std::string_view text, std::uint32_t min, std::uint32_t max, std::uint32_t& to) {
@@ -60,17 +45,12 @@ class CallReader {
         properties_(call.properties) {}
 
   // Returns a sentence about the first part that is not valid, or an empty text.
-  std::string read(const HttpRequest& request) {
-    const std::string_view path = path_in(request.target);
-    if (const Flaw flaw = read_name(path); !flaw.empty()) {
+  std::string read(const http::Request& request) {
+    if (const Flaw flaw = read_name(http::path_in(request.target)); !flaw.empty()) {
       return fmt::format("The {} {}.", is_about_queue() ? "name of the queue" : "topic", flaw);
     }
-    const auto query =
-        std::string_view(request.target).substr(std::min(path.size() + 1, request.target.size()));
-    for (const std::string_view pair : split(query, '&')) {
-      const std::string_view name = pair.substr(0, pair.find('='));
-      const std::string_view raw = pair.substr(std::min(name.size() + 1, pair.size()));
-      if (const Flaw flaw = pair.empty() ? Flaw() : read_parameter(name, raw); !flaw.empty()) {
+    for (const auto& [name, raw] : http::query_in(request.target)) {
+      if (const Flaw flaw = read_parameter(name, raw); !flaw.empty()) {
         return fmt::format("The parameter `{}` {}.", name, flaw);
       }
     }
@@ -78,12 +58,12 @@ class CallReader {
         (call_.kind == DoorCall::kListen || call_.kind == DoorCall::kFetch)) {
       return "The parameter `filter` is missing.";
     }
-    const std::string* type = find_field(request.fields, "Content-Type");
-    if (type == nullptr || type->empty()) {
+    const std::string_view type = request.field("Content-Type");
+    if (type.empty()) {
       return {};
     }
-    properties_.text(mqtt::PropertyId::kContentType, *type);
-    return mqtt::find_invalid_utf8(*type) ? "The Content-Type is not UTF-8." : "";
+    properties_.text(mqtt::PropertyId::kContentType, type);
+    return mqtt::find_invalid_utf8(type) ? "The Content-Type is not UTF-8." : "";
   }
 
  private:
@@ -126,7 +106,7 @@ class CallReader {
       return fmt::format("is given too often; the limit is {}", times_max);
     }
     seen_.push_back(name);
-    const auto value = query_decoded(raw, name == "filter");
+    const auto value = http::query_decoded(raw, name == "filter");
     if (!value || mqtt::find_invalid_utf8(*value)) {
       return "is not UTF-8, has %00, or has a % without two hexadecimal digits";
     }
@@ -189,12 +169,12 @@ class CallReader {
 
 }  // namespace
 
-Result<DoorCall, DoorProblem> parse_call(const HttpRequest& request,
+Result<DoorCall, DoorProblem> parse_call(const http::Request& request,
                                          const mqtt::CodecLimits& limits) {
   const std::string_view method =
       request.method == "HEAD" ? "GET" : std::string_view(request.method);
   const auto* route = std::ranges::find_if(kDoorRoutes, [&](const DoorRoute& one) {
-    return one.method == method && has_path(one, path_in(request.target));
+    return one.method == method && has_path(one, http::path_in(request.target));
   });
   if (route == kDoorRoutes.end()) {
     return fail(DoorProblem{methods_for(request.target).empty() ? DoorProblem::kNoRoute
@@ -215,7 +195,7 @@ Result<DoorCall, DoorProblem> parse_call(const HttpRequest& request,
 std::string methods_for(std::string_view target) {
   std::string methods;
   for (const DoorRoute& route : kDoorRoutes) {
-    if (has_path(route, path_in(target))) {
+    if (has_path(route, http::path_in(target))) {
       methods.append(methods.empty() ? "" : ", ").append(route.method);
     }
   }

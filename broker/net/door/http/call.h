@@ -10,10 +10,10 @@
 #include <vector>
 
 #include "base/bytes.h"
+#include "broker/http/message.h"
 #include "broker/mqtt/types/limits.h"
 #include "broker/mqtt/types/types.h"
 #include "broker/net/door/http/problem.h"
-#include "broker/net/layers/http_message.h"
 
 namespace godwit::net {
 
@@ -70,7 +70,7 @@ inline constexpr auto kDoorRoutes = std::to_array<DoorRoute>({
 static_assert(kDoorRoutes.size() == DoorCall::kPage + 1);
 
 // HEAD counts as GET.
-[[nodiscard]] Result<DoorCall, DoorProblem> parse_call(const HttpRequest& request,
+[[nodiscard]] Result<DoorCall, DoorProblem> parse_call(const http::Request& request,
                                                        const mqtt::CodecLimits& limits);
 // Returns a list such as "POST, DELETE", which is empty if no route has this target.
 [[nodiscard]] std::string methods_for(std::string_view target);

@@ -6,8 +6,8 @@
 #include <string_view>
 
 #include "broker/client/settings.h"
+#include "broker/http/message.h"
 #include "broker/net/door/http/problem.h"
-#include "broker/net/layers/http_message.h"
 
 namespace godwit::net {
 
@@ -17,7 +17,7 @@ namespace godwit::net {
 
 // A browser adds a visitor's password or certificate to the requests of any page. So only the
 // door's own page and those of `origins` are served. Returns the CORS fields of the answer.
-[[nodiscard]] Result<std::string, DoorProblem> check_origin(const HttpRequest& request,
+[[nodiscard]] Result<std::string, DoorProblem> check_origin(const http::Request& request,
                                                             std::span<const std::string> origins);
 
 }  // namespace godwit::net

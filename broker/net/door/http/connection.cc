@@ -1,28 +1,11 @@
 #include "broker/net/door/http/connection.h"
 
-#include <fmt/compile.h>
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>
 
 namespace godwit::net {
-namespace {
-
-DoorProblem problem_of_head(const HttpRefusal& refusal) {
-  if (refusal.status == 400) {
-    return {DoorProblem::kBadRequest, fmt::format("The head is malformed: {}.", refusal.what)};
-  }
-  return {refusal.status == 431 ? DoorProblem::kHeadTooLarge : DoorProblem::kWrongVersion};
-}
-
-bool has_field(const HttpRequest& request, std::string_view name, std::string_view value) {
-  const std::string* found = find_field(request.fields, name);
-  return found != nullptr && http_names_equal(*found, value);
-}
-
-}  // namespace
-
 DoorConnection::DoorConnection(DoorContext& context, front::ConnectionIndex index,
                                std::uint16_t listener)
     : context_(context),
@@ -92,7 +75,7 @@ void DoorConnection::advance(std::string_view& input, const Router& router) {
   if (phase_ == Phase::kLogin && responder_->has_logged_in()) {
     phase_ = Phase::kBody;
     wait_for(DoorLimits::kBodyStep);
-    write(request_->expects_continue ? "HTTP/1.1 100 Continue\r\n\r\n" : "");
+    write(request_->expects_continue ? http::kContinue : "");
   }
   if (phase_ == Phase::kBody) {
     take_body(input);
@@ -104,26 +87,25 @@ void DoorConnection::take_head(std::string_view& input, const Router& router) {
   if (input.front() < 'A' || input.front() > 'Z') {
     return refuse({DoorProblem::kBadRequest});
   }
-  const auto head = parse_http_head(input, DoorLimits::kHeadBytes, "");
+  const auto head = http::parse_head(input, DoorLimits::kHeadBytes, "");
   if (!head) {
-    refuse(problem_of_head(head.error()));
+    refuse(problem_of(head.error()));
   } else if (head->has_value()) {
     input.remove_prefix((*head)->size);
     begin_request(**head, router);
   }
 }
 
-void DoorConnection::begin_request(const HttpHead& head, const Router& router) {
-  const HttpRequest& request = head.request;
+void DoorConnection::begin_request(const http::Head& head, const Router& router) {
+  const http::Request& request = head.request;
   const std::size_t bytes_max = context_.codec().maximum_packet_size;
-  request_ = std::make_unique<DoorRequest>(DoorRequest{
-      .body = RequestBody(head.body_bytes, bytes_max),
-      .keeps_alive = head.keep_alive && !head.version_1_0,
-      .is_head = request.method == "HEAD",
-      .expects_continue = !head.version_1_0 && has_field(request, "Expect", "100-continue"),
-      .is_from_script = has_field(request, "Sec-Fetch-Dest", "empty")});
-  if (!head.body_bytes &&
-      (head.version_1_0 || !has_field(request, "Transfer-Encoding", "chunked"))) {
+  request_ = std::make_unique<DoorRequest>(
+      DoorRequest{.body = http::Body(head.body_bytes, bytes_max),
+                  .keeps_alive = head.keep_alive && !head.version_1_0,
+                  .is_head = request.method == "HEAD",
+                  .expects_continue = head.expects_continue(),
+                  .is_from_script = request.field("Sec-Fetch-Dest") == "empty"});
+  if (!head.has_readable_body()) {
     refuse({DoorProblem::kBadRequest, "The only Transfer-Encoding is `chunked`, in HTTP/1.1."});
   } else if (head.body_bytes > bytes_max) {
     refuse({DoorProblem::kTooLarge});
@@ -140,10 +122,10 @@ void DoorConnection::hand_to(Responder& responder) {
 }
 
 void DoorConnection::take_body(std::string_view& input) {
-  RequestBody& body = request_->body;
+  http::Body& body = request_->body;
   const std::size_t steps = body.text().size() / DoorLimits::kBodyStepBytes;
   if (const auto taken = body.take(input); !taken) {
-    refuse(taken.error());
+    refuse(problem_of(taken.error()));
   } else if (!request_->call.publishes() && body.text().size() > DoorLimits::kShortBytes) {
     refuse({DoorProblem::kTooLarge, "This route takes no body."});
   } else if (body.is_complete() && body.text().size() + input.size() > DoorLimits::kShortBytes &&
@@ -170,21 +152,20 @@ void DoorConnection::write(std::string_view text) {
   context_.port.write(index_, text);
 }
 
+void DoorConnection::write_head(http::ResponseHead head) {
+  if (request_ != nullptr) {
+    head.fields = request_->answer_fields.append(head.fields);
+  }
+  context_.head.clear();
+  http::append_head(context_.head, head);
+  write(context_.head);
+}
+
 void DoorConnection::answer(const DoorAnswer& answer) {
   // The next request cannot be found behind a body that is not read.
   const bool keeps_alive =
       request_ != nullptr && request_->keeps_alive && request_->body.is_complete();
-  fmt::memory_buffer head;
-  fmt::format_to(fmt::appender(head), FMT_COMPILE("HTTP/1.1 {} {}\r\n{}{}{}"), answer.status,
-                 reason_phrase(answer.status),
-                 request_ == nullptr ? std::string_view() : request_->answer_fields, answer.fields,
-                 keeps_alive ? "" : "Connection: close\r\n");
-  if (answer.status != 204) {
-    fmt::format_to(fmt::appender(head), FMT_COMPILE("Content-Type: {}\r\nContent-Length: {}\r\n"),
-                   answer.content_type, answer.body.size());
-  }
-  head.append(std::string_view("Cache-Control: no-store\r\n\r\n"));
-  write({head.data(), head.size()});
+  write_head({answer.status, answer.content_type, answer.body.size(), answer.fields, keeps_alive});
   write(request_ != nullptr && request_->is_head ? "" : answer.body);
   end_request(keeps_alive);
 }
@@ -213,10 +194,7 @@ void DoorConnection::refuse(const DoorProblem& problem) {
 
 void DoorConnection::begin_stream() {
   // X-Accel-Buffering keeps nginx from holding events back.
-  write(
-      fmt::format("HTTP/1.1 200 OK\r\n{}Content-Type: text/event-stream; charset=utf-8\r\n"
-                  "Cache-Control: no-store\r\nX-Accel-Buffering: no\r\nConnection: close\r\n\r\n",
-                  request_->answer_fields));
+  write_head({200, "text/event-stream; charset=utf-8", {}, "X-Accel-Buffering: no\r\n"});
   if (request_->is_head) {
     return end_request(false);
   }

@@ -12,7 +12,7 @@
 #include <string>
 #include <string_view>
 
-#include "broker/net/door/http/body.h"
+#include "broker/http/body.h"
 #include "broker/net/door/http/call.h"
 #include "broker/net/door/http/context.h"
 #include "broker/net/door/http/responder.h"
@@ -20,7 +20,7 @@
 namespace godwit::net {
 
 struct DoorRequest {
-  RequestBody body;
+  http::Body body;
   DoorCall call = {};
   std::string answer_fields = {};  // Any answer has these whole lines.
   bool keeps_alive = false;
@@ -40,7 +40,7 @@ struct DoorAnswer {
 class DoorConnection {
  public:
   // The router must answer a request, or hand it to a responder.
-  using Router = std::function<void(DoorConnection&, const HttpRequest&)>;
+  using Router = std::function<void(DoorConnection&, const http::Request&)>;
 
   DoorConnection(DoorContext& context, front::ConnectionIndex index, std::uint16_t listener);
   ~DoorConnection();
@@ -86,8 +86,9 @@ class DoorConnection {
 
   void advance(std::string_view& input, const Router& router);
   void take_head(std::string_view& input, const Router& router);
-  void begin_request(const HttpHead& head, const Router& router);
+  void begin_request(const http::Head& head, const Router& router);
   void take_body(std::string_view& input);
+  void write_head(http::ResponseHead head);
   void end_request(bool keeps_alive);
   void leave_responder();
   void close();

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -17,6 +18,7 @@ struct DoorContext {
   front::GatewayPort& port;
   DoorProbe probe;
   Instant now = {};
+  std::string head = {};  // The head of each answer is made here.
   std::vector<front::ConnectionIndex> due_connections = {};
   std::vector<front::ConnectionIndex> due_clients = {};
   std::vector<front::ConnectionIndex> polled_clients = {};

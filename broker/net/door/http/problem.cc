@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "broker/client/message_json.h"
 
 namespace godwit::net {
@@ -33,6 +35,12 @@ DoorProblem problem_of(mqtt::ReasonCode reason) {
               fmt::format("{} The reason is {}.", kDoorProblems[DoorProblem::kUnavailable].sentence,
                           mqtt::reason_code_name(reason))};
   }
+}
+
+DoorProblem problem_of(const http::Refusal& refusal) {
+  const auto* row = std::ranges::find(kDoorProblems, refusal.status, &DoorProblemRow::status);
+  return {static_cast<DoorProblem::Kind>(row - kDoorProblems.begin()),
+          refusal.status == 400 ? fmt::format("The request is malformed: {}.", refusal.what) : ""};
 }
 
 std::string json_of(const DoorProblem& problem) {

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "broker/http/message.h"
 #include "broker/mqtt/types/reason_code.h"
 
 namespace godwit::net {
@@ -62,6 +63,7 @@ static_assert(kDoorProblems.size() == DoorProblem::kWrongVersion + 1);
 
 // Translates the code of a PUBACK, SUBACK or DISCONNECT.
 [[nodiscard]] DoorProblem problem_of(mqtt::ReasonCode reason);
+[[nodiscard]] DoorProblem problem_of(const http::Refusal& refusal);
 [[nodiscard]] std::string json_of(const DoorProblem& problem);
 
 }  // namespace godwit::net

@@ -238,11 +238,11 @@ void WebSocketTransform::outbound(std::span<const ByteView> input, Bytes& output
 }
 
 bool WebSocketServer::take_head(std::string_view head, Bytes& reply) {
-  const auto parsed = parse_http_head(head, kHeadBytesMax);
+  const auto parsed = http::parse_head(head, kHeadBytesMax);
   auto answer = parsed ? answer_upgrade(**parsed, *settings_)
-                       : Result<std::string, HttpRefusal>(fail(parsed.error()));
+                       : Result<std::string, http::Refusal>(fail(parsed.error()));
   if (!answer) {
-    append(reply, as_bytes(format_http(response_to(answer.error()), true, false)));
+    append(reply, as_bytes(http::format_response(http::response_to(answer.error()), true, false)));
     return fail_with(answer.error().what);
   }
   append(reply, as_bytes(*answer));
@@ -251,9 +251,9 @@ bool WebSocketServer::take_head(std::string_view head, Bytes& reply) {
 
 void WebSocketServer::refuse_head(Bytes& reply) {
   const bool too_large = problem() == kHeadTooLarge;
-  const HttpRefusal refusal{too_large ? 431U : 400U,
-                            too_large ? "the header is too large" : "HTTP is expected here"};
-  append(reply, as_bytes(format_http(response_to(refusal), true, false)));
+  const http::Refusal refusal{too_large ? 431U : 400U,
+                              too_large ? "the header is too large" : "HTTP is expected here"};
+  append(reply, as_bytes(http::format_response(http::response_to(refusal), true, false)));
 }
 
 WebSocketClient::WebSocketClient(std::string host, std::string path, Random& random)

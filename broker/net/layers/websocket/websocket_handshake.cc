@@ -17,7 +17,7 @@ constexpr std::size_t kKeyBytes = 16;
 // The subprotocols are listed in order of preference.
 constexpr std::array<std::string_view, 2> kSubprotocols = {"mqtt", "mqttv3.1"};
 
-auto refused(unsigned status, std::string_view what) { return fail(HttpRefusal{status, what}); }
+auto refused(unsigned status, std::string_view what) { return fail(http::Refusal{status, what}); }
 
 // RFC 6455, section 4.2.2: this value shows only that the server has understood the request.
 std::string accept_of(std::string_view key_text) {
@@ -30,19 +30,19 @@ std::string accept_of(std::string_view key_text) {
   return to_base64(ByteView(digest).first(size));
 }
 
-bool any_list_has(const std::vector<HttpField>& fields, std::string_view name,
+bool any_list_has(const std::vector<http::Field>& fields, std::string_view name,
                   std::string_view word) {
-  return std::ranges::any_of(fields, [&](const HttpField& field) {
-    return http_names_equal(field.name, name) && list_has(field.value, word);
+  return std::ranges::any_of(fields, [&](const http::Field& field) {
+    return http::names_equal(field.name, name) && http::list_has(field.value, word);
   });
 }
 
 // MQTT-6.0.0-3, MQTT311-6.0.0-3: returns a subprotocol that the client offered, in the same case.
-std::optional<std::string_view> subprotocol_of(const std::vector<HttpField>& fields) {
+std::optional<std::string_view> subprotocol_of(const std::vector<http::Field>& fields) {
   for (const std::string_view protocol : kSubprotocols) {
-    const bool offered = std::ranges::any_of(fields, [&](const HttpField& field) {
-      return http_names_equal(field.name, "Sec-WebSocket-Protocol") &&
-             list_has(field.value, protocol, HttpCase::kMatters);
+    const bool offered = std::ranges::any_of(fields, [&](const http::Field& field) {
+      return http::names_equal(field.name, "Sec-WebSocket-Protocol") &&
+             http::list_has(field.value, protocol, http::Case::kMatters);
     });
     if (offered) {
       return protocol;
@@ -51,22 +51,22 @@ std::optional<std::string_view> subprotocol_of(const std::vector<HttpField>& fie
   return std::nullopt;
 }
 
-bool asks_for_websocket(const std::vector<HttpField>& fields) {
+bool asks_for_websocket(const std::vector<http::Field>& fields) {
   return any_list_has(fields, "Upgrade", "websocket") &&
          any_list_has(fields, "Connection", "Upgrade");
 }
 
-bool may_connect(const std::vector<HttpField>& fields, const WebSocketSettings& settings) {
-  const std::string* origin = find_field(fields, "Origin");
+bool may_connect(const std::vector<http::Field>& fields, const WebSocketSettings& settings) {
+  const std::string* origin = http::find_field(fields, "Origin");
   return settings.origins.empty() || origin == nullptr ||
          std::ranges::find(settings.origins, *origin) != settings.origins.end();
 }
 
 }  // namespace
 
-Result<std::string, HttpRefusal> answer_upgrade(const HttpHead& head,
-                                                const WebSocketSettings& settings) {
-  const HttpRequest& request = head.request;
+Result<std::string, http::Refusal> answer_upgrade(const http::Head& head,
+                                                  const WebSocketSettings& settings) {
+  const http::Request& request = head.request;
   const std::string_view target(request.target);
   if (settings.path != "*" && target.substr(0, target.find('?')) != settings.path) {
     return refused(404, "there is no WebSocket at this path");
@@ -74,11 +74,11 @@ Result<std::string, HttpRefusal> answer_upgrade(const HttpHead& head,
   if (request.method != "GET" || head.version_1_0) {
     return refused(400, "a WebSocket begins with GET and HTTP/1.1");
   }
-  const std::string* version = find_field(request.fields, "Sec-WebSocket-Version");
+  const std::string* version = http::find_field(request.fields, "Sec-WebSocket-Version");
   if (!asks_for_websocket(request.fields) || version == nullptr || *version != kVersion) {
     return refused(426, "MQTT is spoken here, over WebSocket version 13");
   }
-  const std::string* key = find_field(request.fields, "Sec-WebSocket-Key");
+  const std::string* key = http::find_field(request.fields, "Sec-WebSocket-Key");
   const auto key_bytes = key == nullptr ? std::nullopt : from_base64(*key);
   if (!key_bytes || key_bytes->size() != kKeyBytes) {
     return refused(400, "Sec-WebSocket-Key is missing or not 16 bytes");
@@ -110,15 +110,15 @@ std::string_view check_upgrade_answer(std::string_view head, ByteView key) {
     return "the server does not speak WebSocket at this path";
   }
   const std::string_view lines = head.substr(line_end + 2);
-  const auto fields = parse_http_fields(lines.substr(0, lines.size() - 2));
+  const auto fields = http::parse_fields(lines.substr(0, lines.size() - 2));
   if (!fields || !asks_for_websocket(*fields)) {
     return "the server's answer is not that of a WebSocket";
   }
-  const std::string* accept = find_field(*fields, "Sec-WebSocket-Accept");
+  const std::string* accept = http::find_field(*fields, "Sec-WebSocket-Accept");
   if (accept == nullptr || *accept != accept_of(to_base64(key))) {
     return "the server's answer belongs to another request";
   }
-  const std::string* protocol = find_field(*fields, "Sec-WebSocket-Protocol");
+  const std::string* protocol = http::find_field(*fields, "Sec-WebSocket-Protocol");
   if (protocol == nullptr || *protocol != kSubprotocols[0]) {
     return "the server does not speak MQTT over WebSocket";  // MQTT-6.0.0-4
   }

@@ -10,7 +10,7 @@
 
 #include "base/bytes.h"
 #include "base/result.h"
-#include "broker/net/layers/http_message.h"
+#include "broker/http/message.h"
 
 namespace godwit::net {
 
@@ -22,8 +22,8 @@ struct WebSocketSettings {
 };
 
 // Returns the server's response to a request, "101 Switching Protocols", or the refusal.
-[[nodiscard]] Result<std::string, HttpRefusal> answer_upgrade(const HttpHead& head,
-                                                              const WebSocketSettings& settings);
+[[nodiscard]] Result<std::string, http::Refusal> answer_upgrade(const http::Head& head,
+                                                                const WebSocketSettings& settings);
 
 // Returns the client's request. `key` is 16 random bytes.
 [[nodiscard]] std::string upgrade_request(std::string_view host, std::string_view path,

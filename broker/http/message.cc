@@ -1,4 +1,7 @@
-#include "broker/net/layers/http_message.h"
+#include "broker/http/message.h"
+
+#include <fmt/compile.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
@@ -6,15 +9,15 @@
 #include <string>
 #include <utility>
 
-namespace godwit::net {
+namespace godwit::http {
 namespace {
 
 constexpr std::string_view kLineEnd = "\r\n";
 constexpr std::string_view kHeadEnd = "\r\n\r\n";
 
-using Refused = std::optional<HttpRefusal>;
+using Refused = std::optional<Refusal>;
 
-HttpRefusal bad_request(std::string_view what) { return {400, what}; }
+Refusal bad_request(std::string_view what) { return {400, what}; }
 
 // RFC 9110 section 5.6.2.
 bool is_token(std::string_view text) {
@@ -54,7 +57,7 @@ bool is_open(std::string_view target, std::optional<std::string_view> open_below
 }
 
 Refused take_request_line(std::string_view line, std::optional<std::string_view> open_below,
-                          HttpHead& head) {
+                          Head& head) {
   const std::size_t first = line.find(' ');
   const std::size_t last = line.rfind(' ');
   if (first == std::string_view::npos || first == last) {
@@ -73,10 +76,10 @@ Refused take_request_line(std::string_view line, std::optional<std::string_view>
     return bad_request("bad version");
   }
   if (version != "HTTP/1.1" && version != "HTTP/1.0") {
-    return HttpRefusal{505, "only HTTP/1.1 is spoken"};
+    return Refusal{505, "only HTTP/1.1 is spoken"};
   }
   if (method != "GET" && method != "HEAD" && !is_open(target, open_below)) {
-    return HttpRefusal{405, "only GET and HEAD are served"};
+    return Refusal{405, "only GET and HEAD are served"};
   }
   if (target.front() != '/') {
     return bad_request("bad target");
@@ -96,14 +99,14 @@ std::optional<std::size_t> length_in(std::string_view digits) {
 }
 
 // Checks and applies the fields that describe the message itself.
-Refused judge_fields(HttpHead& head, bool takes_body) {
+Refused judge_fields(Head& head, bool takes_body) {
   unsigned hosts = 0;
   unsigned lengths = 0;
   for (const auto& [name, value] : head.request.fields) {
-    if (http_names_equal(name, "Host")) {
+    if (names_equal(name, "Host")) {
       ++hosts;
-    } else if (const bool is_length = http_names_equal(name, "Content-Length");
-               is_length || http_names_equal(name, "Transfer-Encoding")) {
+    } else if (const bool is_length = names_equal(name, "Content-Length");
+               is_length || names_equal(name, "Transfer-Encoding")) {
       head.body_bytes = is_length ? length_in(value) : std::nullopt;
       if (!takes_body && head.body_bytes != 0U) {
         return bad_request("a body is not expected");
@@ -112,7 +115,7 @@ Refused judge_fields(HttpHead& head, bool takes_body) {
       if (takes_body && (++lengths > 1 || (is_length && !head.body_bytes))) {
         return bad_request("the length of the body is not clear");
       }
-    } else if (http_names_equal(name, "Connection")) {
+    } else if (names_equal(name, "Connection")) {
       head.keep_alive = !list_has(value, "close") &&
                         (head.keep_alive || (head.version_1_0 && list_has(value, "keep-alive")));
     }
@@ -123,8 +126,6 @@ Refused judge_fields(HttpHead& head, bool takes_body) {
   }
   return std::nullopt;
 }
-
-}  // namespace
 
 std::string_view reason_phrase(unsigned status) {
   using Phrase = std::pair<unsigned, std::string_view>;
@@ -153,23 +154,37 @@ std::string_view reason_phrase(unsigned status) {
   return found == kPhrases.end() ? "Unknown" : found->second;
 }
 
-Result<std::optional<HttpHead>, HttpRefusal> parse_http_head(
-    std::string_view bytes, std::size_t head_bytes_max,
-    std::optional<std::string_view> open_below) {
+}  // namespace
+
+std::string_view Request::field(std::string_view name) const {
+  const std::string* value = find_field(fields, name);
+  return value == nullptr ? std::string_view() : *value;
+}
+
+bool Head::has_readable_body() const {
+  return body_bytes || (!version_1_0 && names_equal(request.field("Transfer-Encoding"), "chunked"));
+}
+
+bool Head::expects_continue() const {
+  return !version_1_0 && list_has(request.field("Expect"), "100-continue");
+}
+
+Result<std::optional<Head>, Refusal> parse_head(std::string_view bytes, std::size_t head_bytes_max,
+                                                std::optional<std::string_view> open_below) {
   const std::size_t end = bytes.substr(0, head_bytes_max).find(kHeadEnd);
   if (end == std::string_view::npos) {
     if (bytes.size() >= head_bytes_max) {
-      return fail(HttpRefusal{431, "the header is too large"});
+      return fail(Refusal{431, "the header is too large"});
     }
-    return std::optional<HttpHead>();
+    return std::optional<Head>();
   }
   std::string_view lines = bytes.substr(0, end + kLineEnd.size());
-  HttpHead head;
+  Head head;
   head.size = end + kHeadEnd.size();
   if (const Refused refused = take_request_line(take_line(lines), open_below, head)) {
     return fail(*refused);
   }
-  auto fields = parse_http_fields(lines);
+  auto fields = parse_fields(lines);
   if (!fields) {
     return fail(fields.error());
   }
@@ -177,12 +192,12 @@ Result<std::optional<HttpHead>, HttpRefusal> parse_http_head(
   if (const Refused refused = judge_fields(head, is_open(head.request.target, open_below))) {
     return fail(*refused);
   }
-  return std::optional<HttpHead>(std::move(head));
+  return std::optional<Head>(std::move(head));
 }
 
-Result<std::vector<HttpField>, HttpRefusal> parse_http_fields(std::string_view lines) {
+Result<std::vector<Field>, Refusal> parse_fields(std::string_view lines) {
   constexpr std::size_t kUsualFields = 8;
-  std::vector<HttpField> fields;
+  std::vector<Field> fields;
   fields.reserve(kUsualFields);
   while (!lines.empty()) {
     const std::string_view line = take_line(lines);
@@ -200,25 +215,25 @@ Result<std::vector<HttpField>, HttpRefusal> parse_http_fields(std::string_view l
   return fields;
 }
 
-bool http_names_equal(std::string_view a, std::string_view b) {
+bool names_equal(std::string_view a, std::string_view b) {
   return std::equal(a.begin(), a.end(), b.begin(), b.end(), [](char x, char y) {
     const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; };
     return lower(x) == lower(y);
   });
 }
 
-const std::string* find_field(const std::vector<HttpField>& fields, std::string_view name) {
-  const auto found = std::find_if(fields.begin(), fields.end(), [&](const HttpField& field) {
-    return http_names_equal(field.name, name);
+const std::string* find_field(const std::vector<Field>& fields, std::string_view name) {
+  const auto found = std::find_if(fields.begin(), fields.end(), [&](const Field& field) {
+    return names_equal(field.name, name);
   });
   return found == fields.end() ? nullptr : &found->value;
 }
 
-bool list_has(std::string_view list, std::string_view word, HttpCase letters) {
+bool list_has(std::string_view list, std::string_view word, Case letters) {
   while (!list.empty()) {
     const std::size_t comma = list.find(',');
     const std::string_view one = trim(list.substr(0, comma));
-    if (letters == HttpCase::kMatters ? one == word : http_names_equal(one, word)) {
+    if (letters == Case::kMatters ? one == word : names_equal(one, word)) {
       return true;
     }
     if (comma == std::string_view::npos) {
@@ -229,36 +244,41 @@ bool list_has(std::string_view list, std::string_view word, HttpCase letters) {
   return false;
 }
 
-HttpResponse response_to(const HttpRefusal& refusal) {
+Response response_to(const Refusal& refusal) {
   return {refusal.status, "text/plain; charset=utf-8", std::string(refusal.what) + '\n'};
 }
 
-std::string format_http(const HttpResponse& response, bool with_body, bool keep_alive) {
-  std::string text = "HTTP/1.1 " + std::to_string(response.status) + ' ';
-  text += reason_phrase(response.status);
-  text += kLineEnd;
+void append_head(std::string& to, const ResponseHead& head) {
+  const auto out = std::back_inserter(to);
+  fmt::format_to(out, FMT_COMPILE("HTTP/1.1 {} {}\r\n{}"), head.status, reason_phrase(head.status),
+                 head.fields);
+  if (head.status != 204) {
+    to.append("Content-Type: ").append(head.content_type).append(kLineEnd);
+  }
+  if (head.status != 204 && head.body_bytes) {
+    fmt::format_to(out, FMT_COMPILE("Content-Length: {}\r\n"), *head.body_bytes);
+  }
+  to += head.keep_alive ? "Cache-Control: no-store\r\n\r\n"
+                        : "Cache-Control: no-store\r\nConnection: close\r\n\r\n";
+}
+
+std::string format_response(const Response& response, bool with_body, bool keep_alive) {
+  std::string fields;
   // RFC 9110 section 15.5.6.
   if (response.status == 405 && find_field(response.fields, "Allow") == nullptr) {
-    text += "Allow: GET, HEAD\r\n";
+    fields += "Allow: GET, HEAD\r\n";
   }
   // RFC 9110 section 15.5.22, RFC 6455 section 4.4.
   if (response.status == 426) {
-    text += "Upgrade: websocket\r\nSec-WebSocket-Version: 13\r\n";
+    fields += "Upgrade: websocket\r\nSec-WebSocket-Version: 13\r\n";
   }
   for (const auto& [name, value] : response.fields) {
-    text.append(name).append(": ").append(value).append(kLineEnd);
+    fields.append(name).append(": ").append(value).append(kLineEnd);
   }
-  text += "Content-Type: " + response.content_type + "\r\n";
-  text += "Content-Length: " + std::to_string(response.body.size()) + "\r\n";
-  text += "Cache-Control: no-store\r\n";
-  if (!keep_alive) {
-    text += "Connection: close\r\n";
-  }
-  text += kLineEnd;
-  if (with_body) {
-    text += response.body;
-  }
-  return text;
+  std::string text;
+  append_head(text,
+              {response.status, response.content_type, response.body.size(), fields, keep_alive});
+  return with_body ? std::move(text) + response.body : text;
 }
 
-}  // namespace godwit::net
+}  // namespace godwit::http

@@ -1,36 +1,33 @@
-#include "broker/net/door/http/body.h"
+#include "broker/http/body.h"
 
 #include <charconv>
 
 #include "base/encoding/plain_text.h"
-#include "broker/net/door/limits.h"
 
-namespace godwit::net {
+namespace godwit::http {
 namespace {
 
 auto bad_chunks() {
-  return fail(
-      DoorProblem{DoorProblem::kBadRequest,
-                  "The chunks are malformed, or their extensions or trailers are too long."});
+  return fail(Refusal{400, "bad chunks, or their extensions or trailers are too long"});
 }
 
 }  // namespace
 
-RequestBody::RequestBody(std::optional<std::size_t> length, std::size_t bytes_max)
+Body::Body(std::optional<std::size_t> length, std::size_t bytes_max)
     : missing_(length.value_or(0)), bytes_max_(bytes_max) {
   if (length.has_value()) {
     expected_ = missing_ == 0 ? Expected::kNothing : Expected::kWhole;
   }
 }
 
-Result<void, DoorProblem> RequestBody::take(std::string_view& input) {
+Result<void, Refusal> Body::take(std::string_view& input) {
   while (!input.empty() && !is_complete()) {
     if (missing_ > 0) {
       take_bytes(input);
       continue;
     }
-    const std::size_t end = input.substr(0, DoorLimits::kChunkLineBytes).find('\n');
-    if (end == std::string_view::npos && input.size() < DoorLimits::kChunkLineBytes) {
+    const std::size_t end = input.substr(0, kLineBytesMax).find('\n');
+    if (end == std::string_view::npos && input.size() < kLineBytesMax) {
       break;
     }
     // A proxy might take a lone CR or LF for the end of a line, and so see another request.
@@ -40,7 +37,7 @@ Result<void, DoorProblem> RequestBody::take(std::string_view& input) {
     if (auto taken = take_line(input.substr(0, end - 1)); !taken) {
       return taken;
     }
-    if (ignored_bytes_ > DoorLimits::kChunkLineBytes) {
+    if (ignored_bytes_ > kLineBytesMax) {
       return bad_chunks();
     }
     input.remove_prefix(end + 1);
@@ -48,7 +45,7 @@ Result<void, DoorProblem> RequestBody::take(std::string_view& input) {
   return {};
 }
 
-void RequestBody::take_bytes(std::string_view& input) {
+void Body::take_bytes(std::string_view& input) {
   const std::string_view bytes = input.substr(0, missing_);
   text_ += bytes;
   input.remove_prefix(bytes.size());
@@ -58,7 +55,7 @@ void RequestBody::take_bytes(std::string_view& input) {
   }
 }
 
-Result<void, DoorProblem> RequestBody::take_line(std::string_view line) {
+Result<void, Refusal> Body::take_line(std::string_view line) {
   if (expected_ == Expected::kSize) {
     return take_size(line);
   }
@@ -71,7 +68,7 @@ Result<void, DoorProblem> RequestBody::take_line(std::string_view line) {
   return {};
 }
 
-Result<void, DoorProblem> RequestBody::take_size(std::string_view line) {
+Result<void, Refusal> Body::take_size(std::string_view line) {
   const auto [end, error] = std::from_chars(line.begin(), line.end(), missing_, 16);
   const std::string_view extensions(end, line.end());
   if (error != std::errc() ||
@@ -79,11 +76,11 @@ Result<void, DoorProblem> RequestBody::take_size(std::string_view line) {
     return bad_chunks();
   }
   if (missing_ > bytes_max_ - text_.size()) {
-    return fail(DoorProblem{DoorProblem::kTooLarge});
+    return fail(Refusal{413, "the body is too large"});
   }
   ignored_bytes_ += extensions.size();
   expected_ = missing_ == 0 ? Expected::kTrailer : Expected::kChunk;
   return {};
 }
 
-}  // namespace godwit::net
+}  // namespace godwit::http

@@ -1,10 +1,10 @@
-#include "broker/net/layers/http_message.h"
+#include "broker/http/message.h"
 
 #include <gtest/gtest.h>
 
 #include <string>
 
-namespace godwit::net::test {
+namespace godwit::http {
 namespace {
 
 constexpr std::size_t kMax = 8192;
@@ -39,7 +39,7 @@ const GoodRow kGood[] = {
 TEST(HttpHead, reads_requests) {
   for (const GoodRow& row : kGood) {
     SCOPED_TRACE(row.name);
-    const auto head = parse_http_head(row.bytes, kMax);
+    const auto head = parse_head(row.bytes, kMax);
     ASSERT_TRUE(head) << head.error().what;
     ASSERT_TRUE(head->has_value());
     EXPECT_EQ((*head)->request.method, row.method);
@@ -52,7 +52,7 @@ TEST(HttpHead, reads_requests) {
 TEST(HttpHead, every_truncation_of_a_good_one_waits_for_more) {
   for (const GoodRow& row : kGood) {
     for (std::size_t size = 0; size < row.bytes.size(); ++size) {
-      const auto head = parse_http_head(row.bytes.substr(0, size), kMax);
+      const auto head = parse_head(row.bytes.substr(0, size), kMax);
       ASSERT_TRUE(head) << row.name;
       EXPECT_FALSE(head->has_value()) << row.name;
     }
@@ -61,7 +61,7 @@ TEST(HttpHead, every_truncation_of_a_good_one_waits_for_more) {
 
 TEST(HttpHead, leaves_what_follows_alone) {
   const std::string two = "GET /a HTTP/1.1\r\nHost: a\r\n\r\nGET /b HTTP/1.1\r\nHost: a\r\n\r\n";
-  const auto head = parse_http_head(two, kMax);
+  const auto head = parse_head(two, kMax);
   ASSERT_TRUE(head);
   EXPECT_EQ((*head)->size, two.size() / 2);
   EXPECT_EQ((*head)->request.target, "/a");
@@ -107,7 +107,7 @@ const BadRow kBad[] = {
 TEST(HttpHead, refuses_what_it_does_not_serve) {
   for (const BadRow& row : kBad) {
     SCOPED_TRACE(row.name);
-    const auto head = parse_http_head(row.bytes, kMax);
+    const auto head = parse_head(row.bytes, kMax);
     ASSERT_FALSE(head);
     EXPECT_EQ(head.error().status, row.status) << head.error().what;
   }
@@ -118,11 +118,11 @@ TEST(HttpHead, is_bounded) {
   const std::string end = "\r\n\r\n";
   const std::string fits = start + std::string(kMax - start.size() - end.size(), 'x') + end;
   ASSERT_EQ(fits.size(), kMax);
-  EXPECT_TRUE(parse_http_head(fits, kMax));
+  EXPECT_TRUE(parse_head(fits, kMax));
   // The head is also refused if it ends just beyond the limit.
   const std::string endless = start + std::string(kMax, 'x') + end;
   for (const std::string& large : {fits + "x", endless}) {
-    const auto head = parse_http_head(large.substr(0, kMax + 100), kMax);
+    const auto head = parse_head(large.substr(0, kMax + 100), kMax);
     if (large == fits + "x") {
       EXPECT_TRUE(head);
     } else {
@@ -133,21 +133,21 @@ TEST(HttpHead, is_bounded) {
 }
 
 TEST(HttpResponse, is_written_with_its_length) {
-  EXPECT_EQ(format_http({200, "text/plain", "hello"}, true, true),
+  EXPECT_EQ(format_response({200, "text/plain", "hello"}, true, true),
             "HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\nContent-Length: 5\r\n"
             "Cache-Control: no-store\r\n\r\nhello");
 }
 
 TEST(HttpResponse, to_head_has_the_length_and_no_body) {
-  EXPECT_EQ(format_http({404, "text/plain", "hello"}, false, false),
+  EXPECT_EQ(format_response({404, "text/plain", "hello"}, false, false),
             "HTTP/1.1 404 Not Found\r\nContent-Type: text/plain\r\nContent-Length: 5\r\n"
             "Cache-Control: no-store\r\nConnection: close\r\n\r\n");
 }
 
 TEST(HttpResponse, names_the_methods_that_are_allowed) {
-  const std::string text = format_http(response_to({405, "no"}), true, false);
+  const std::string text = format_response(response_to({405, "no"}), true, false);
   EXPECT_NE(text.find("\r\nAllow: GET, HEAD\r\n"), std::string::npos);
 }
 
 }  // namespace
-}  // namespace godwit::net::test
+}  // namespace godwit::http

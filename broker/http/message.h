@@ -1,0 +1,94 @@
+// Parses the heads of HTTP/1.1 requests, and formats responses. What the administration, the HTTP
+// door and WebSocket do not need of RFC 9112 is refused with a status, and the connection then
+// ends.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+
+namespace godwit::http {
+
+struct Field {
+  std::string name;   // Name as received; compare it with names_equal.
+  std::string value;  // Value without surrounding whitespace.
+};
+
+struct Request {
+  std::string method;  // Such as "GET".
+  std::string target;  // "/metrics?x=1": begins with a slash, printable ASCII.
+  std::vector<Field> fields = {};
+  std::string body = {};
+
+  // Returns the value of the first field with this name, or an empty text.
+  [[nodiscard]] std::string_view field(std::string_view name) const;
+};
+
+struct Response {
+  unsigned status = 200;
+  std::string content_type;
+  std::string body;
+  std::vector<Field> fields = {};  // Further fields, with values that the broker has made.
+};
+
+// The head of one request.
+struct Head {
+  Request request;
+  bool version_1_0 = false;
+  bool keep_alive = true;                     // The client wants to keep the connection open.
+  std::size_t size = 0;                       // Length in bytes, including the empty line.
+  std::optional<std::size_t> body_bytes = 0;  // It is empty if there is a Transfer-Encoding.
+
+  [[nodiscard]] bool has_readable_body() const;  // The only known coding is `chunked`.
+  [[nodiscard]] bool expects_continue() const;
+};
+
+// The reason why a request is refused.
+struct Refusal {
+  unsigned status;
+  std::string_view what;  // A literal.
+};
+
+// Parses the head at the start of `bytes`. Returns nothing while the head is incomplete. A head
+// that does not end within `head_bytes_max` is refused (431). Any request other than a GET or HEAD
+// without a body is refused too, unless `open_below` is the start of its target.
+[[nodiscard]] Result<std::optional<Head>, Refusal> parse_head(
+    std::string_view bytes, std::size_t head_bytes_max,
+    std::optional<std::string_view> open_below = {});
+
+// Compares without regard to case, as field names and the words in most field values require.
+[[nodiscard]] bool names_equal(std::string_view a, std::string_view b);
+// Returns the value of the first field with this name, or null if there is none.
+[[nodiscard]] const std::string* find_field(const std::vector<Field>& fields,
+                                            std::string_view name);
+enum class Case : bool { kIgnored, kMatters };
+
+// Returns whether a list such as "keep-alive, Upgrade" has the word (RFC 9110, section 5.6.1).
+[[nodiscard]] bool list_has(std::string_view list, std::string_view word,
+                            Case letters = Case::kIgnored);
+
+// Parses the fields of a message whose first line was removed. Each line ends with CRLF.
+[[nodiscard]] Result<std::vector<Field>, Refusal> parse_fields(std::string_view lines);
+
+inline constexpr std::string_view kContinue = "HTTP/1.1 100 Continue\r\n\r\n";
+
+struct ResponseHead {
+  unsigned status = 200;
+  std::string_view content_type;
+  std::optional<std::size_t> body_bytes;  // Without it, the body ends with the connection.
+  std::string_view fields = {};           // These are whole lines.
+  bool keep_alive = false;
+};
+void append_head(std::string& to, const ResponseHead& head);
+
+[[nodiscard]] Response response_to(const Refusal& refusal);
+
+// Formats status line, headers and body. HEAD has `with_body` false but still gets the length.
+[[nodiscard]] std::string format_response(const Response& response, bool with_body,
+                                          bool keep_alive);
+
+}  // namespace godwit::http

@@ -1,0 +1,2 @@
+add_room_test(http LABELS pure
+  SOURCES message_test.cc)
