@@ -42,6 +42,8 @@ foreach(
   broker/front
   broker/client
   broker/http
+  broker/gateway
+  broker/gateway/http
   broker/net
   broker/admin
   broker/session/tracing/otlp

@@ -6,7 +6,8 @@
 #   about five times as fast. Tests and the rooms at the edge stay unoptimised.
 
 # These libraries are large, and no search spends its time in them.
-set(GODWIT_UNOPTIMISED_LIBRARIES room_admin room_cli room_config room_net room_node room_os room_otlp
+set(GODWIT_UNOPTIMISED_LIBRARIES room_admin room_cli room_config room_door room_gateway
+                                 room_http room_net room_node room_os room_otlp
                                  room_peer room_transport room_rocksdb seeds_testkit layers_testkit
                                  fuzz_replay_main folders_testkit
 )

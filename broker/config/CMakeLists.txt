@@ -16,7 +16,7 @@ add_room(config
           print/reference.h print/report.h print/sample.h print/show.h
           sources/environment.h sources/mosquitto_hint.h sources/profile.h sources/setting.h
           sources/sizing.h sources/toml_cause.h sources/value.h
-  MAY_USE base os mqtt access session routing crypto records front net admin membership shard_server
+  MAY_USE base os mqtt access session routing crypto records front gateway net admin membership shard_server
           peer rocksdb
   PACKAGES fmt::fmt nlohmann_json::nlohmann_json tomlplusplus::tomlplusplus)
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "broker/config/config.h"
+#include "broker/gateway/gateway.h"
 
 namespace godwit::config {
 
@@ -17,7 +18,7 @@ struct ListenerKind {
   bool tls;        // ListenerConfig::tls applies.
   bool websocket;  // ListenerConfig::websocket applies.
   std::vector<ListenerConfig> ListenersConfig::*list;
-  bool is_door = false;  // Its clients speak HTTP.
+  gateway::GatewayId gateway = {};
 };
 
 inline constexpr std::array kListenerKinds = {
@@ -52,14 +53,14 @@ inline constexpr std::array kListenerKinds = {
                  .tls = false,
                  .websocket = false,
                  .list = &ListenersConfig::http,
-                 .is_door = true},
+                 .gateway = gateway::GatewayId::kHttp},
     ListenerKind{.name = "https_door",
                  .section = "listener.https",
                  .default_bind = "localhost:8443",
                  .tls = true,
                  .websocket = false,
                  .list = &ListenersConfig::https,
-                 .is_door = true},
+                 .gateway = gateway::GatewayId::kHttp},
 };
 
 }  // namespace godwit::config

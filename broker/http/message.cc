@@ -9,6 +9,8 @@
 #include <string>
 #include <utility>
 
+#include "base/encoding/plain_text.h"
+
 namespace godwit::http {
 namespace {
 
@@ -36,14 +38,6 @@ bool is_field_value(std::string_view text) {
   return std::all_of(text.begin(), text.end(), [](char c) {
     return c == '\t' || (static_cast<unsigned char>(c) >= ' ' && c != 0x7F);
   });
-}
-
-std::string_view trim(std::string_view text) {
-  const std::size_t begin = text.find_first_not_of(" \t");
-  if (begin == std::string_view::npos) {
-    return {};
-  }
-  return text.substr(begin, text.find_last_not_of(" \t") - begin + 1);
 }
 
 std::string_view take_line(std::string_view& lines) {
@@ -206,7 +200,7 @@ Result<std::vector<Field>, Refusal> parse_fields(std::string_view lines) {
     if (colon == std::string_view::npos || !is_token(line.substr(0, colon))) {
       return fail(bad_request("bad header"));
     }
-    const std::string_view value = trim(line.substr(colon + 1));
+    const std::string_view value = without_blanks(line.substr(colon + 1));
     if (!is_field_value(value)) {
       return fail(bad_request("bad header"));
     }
@@ -232,7 +226,7 @@ const std::string* find_field(const std::vector<Field>& fields, std::string_view
 bool list_has(std::string_view list, std::string_view word, Case letters) {
   while (!list.empty()) {
     const std::size_t comma = list.find(',');
-    const std::string_view one = trim(list.substr(0, comma));
+    const std::string_view one = without_blanks(list.substr(0, comma));
     if (letters == Case::kMatters ? one == word : names_equal(one, word)) {
       return true;
     }

@@ -4,10 +4,6 @@ add_room(net
           accept/listener.cc accept/placement.cc accept/service_thread.cc
           client/client_connection.cc client/client_layers.cc client/client_socket.cc
           client/http_client.cc
-          door/clients/event_stream.cc door/clients/local_client.cc door/clients/local_clients.cc
-          door/clients/publisher.cc door/clients/queue_reader.cc door/clients/value_reader.cc
-          door/door.cc door/http/call.cc door/http/caller.cc
-          door/http/connection.cc door/http/problem.cc
           io/handshakes.cc io/io_thread.cc io/io_thread_logins.cc io/io_thread_mail.cc
           layers/proxy_header.cc layers/proxy_transform.cc
           layers/server_layers.cc layers/stream.cc
@@ -24,11 +20,6 @@ add_room(net
           accept/placement.h accept/service_thread.h
           client/client_connection.h client/client_layers.h client/client_socket.h
           client/http_client.h
-          door/clients/event_stream.h door/clients/local_client.h door/clients/local_clients.h
-          door/clients/publisher.h door/clients/queue_reader.h door/clients/value_reader.h
-          door/door.h door/http/call.h door/http/caller.h door/http/connection.h
-          door/http/context.h door/http/probe.h door/http/problem.h door/http/responder.h
-          door/limits.h door/page/documents.h
           io/authentication_service.h io/handshakes.h io/io_mail.h io/io_thread.h io/pace.h
           layers/proxy_header.h layers/proxy_transform.h
           layers/server_layers.h layers/stream.h layers/transform.h
@@ -38,17 +29,10 @@ add_room(net
           layers/websocket/websocket_frame.h layers/websocket/websocket_handshake.h
           sockets/closer.h sockets/flusher.h sockets/owned_socket.h sockets/poll_timeout.h
           sockets/local_path.h sockets/poller.h sockets/reader.h sockets/rest.h sockets/socket_table.h
-  MAY_USE base os mqtt access front client http
+  MAY_USE base os mqtt access front client http gateway
   PACKAGES asio::asio OpenSSL::SSL OpenSSL::Crypto fmt::fmt)
 
 if(TARGET room_net)
-  add_web_page(net door/page)
-  file(READ door/page/openapi.yaml DOOR_OPENAPI)
-  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS door/page/openapi.yaml)
-  set(openapi_source "${CMAKE_CURRENT_BINARY_DIR}/openapi.cc")
-  configure_file(door/page/openapi.cc.in "${openapi_source}" @ONLY)
-  target_sources(room_net PRIVATE "${openapi_source}")
-
   # Asio 1.22 uses aligned_alloc if a header of the standard library is included before it, and
   # operator new if not. One file could then free what another has allocated the other way, so this
   # makes the same choice for all files.

@@ -20,6 +20,6 @@ add_room(node
           store/backup_files.h store/commit_thread.h store/disk_failure.h store/node_store.h
           store/node_time.h store/peer_disks.h store/shard_store.h store/storage_probe.h
           store/stored_shards.h store/volatile_store.h
-  MAY_USE base os mqtt access crypto front http net admin storage rocksdb membership replica
+  MAY_USE base os mqtt access crypto front gateway door net admin storage rocksdb membership replica
           shard_server peer transport otlp config
   PACKAGES fmt::fmt nlohmann_json::nlohmann_json)

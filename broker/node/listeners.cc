@@ -58,7 +58,7 @@ void Listeners::bind_one(const Configured& wanted, const net::Listener::Needs& n
                              .ip = address.ip,
                              .port = address.port,
                              .layers = layers_of(wanted.kind, wanted.config, wanted.context),
-                             .is_for_door = wanted.kind.is_door},
+                             .gateway = wanted.kind.gateway},
                             needs);
     if (listener) {
       bound_.push_back({std::string(wanted.kind.name), (*listener)->address()});

@@ -1,4 +1,5 @@
 #include "broker/node/node.h"
+#include "broker/gateway/http/door.h"
 
 #include <algorithm>
 #include <csignal>
@@ -11,6 +12,7 @@
 #include "base/os/version.h"
 #include "broker/config/address.h"
 #include "broker/config/sources/sizing.h"
+#include "broker/gateway/http/door.h"
 #include "broker/node/process/listen_problem.h"
 #include "broker/node/store/node_store.h"
 #include "broker/node/store/volatile_store.h"
@@ -69,7 +71,9 @@ net::IoThreadSettings thread_settings(const config::Config& config) {
   settings.handshakes = {
       .deadline = config.limits.handshake_deadline,
       .unfinished_max = std::max<std::size_t>(1, config.limits.handshakes_max / config.io_threads)};
-  settings.door = {.origins = door_origins(config.listeners), .id_key = crypto::make_hash_key()};
+  settings.gateways = {
+      {{gateway::GatewayId::kHttp, door::door_with({door_origins(config.listeners)})}},
+      crypto::make_hash_key()};
   settings.close_grace = config.limits.close_grace;
   settings.drain_deadline = std::chrono::seconds(config.drain_seconds);
   return settings;
@@ -217,6 +221,7 @@ void Node::build_io_shares() {
                                  .clock = needs_.clock,
                                  .log = Log(needs_.sink.of(LogRoom::kFront)),
                                  .net_log = net_log_}));
+    settings.thread.gateways = {};  // Only the first thread has them.
   }
   shards_->connect(mailboxes(), shares_.front()->thread().waker());
   for (const std::unique_ptr<IoShare>& share : shares_) {

@@ -60,7 +60,8 @@ net::TlsServerSettings read_settings(const ListenerKind& kind, const TlsListener
       settings.crl = reader.read(tls.crl_file);
     }
   }
-  settings.application_protocol = kind.websocket || kind.is_door ? "http/1.1" : "mqtt";
+  settings.application_protocol =
+      kind.websocket || kind.gateway == gateway::GatewayId::kHttp ? "http/1.1" : "mqtt";
   return settings;
 }
 

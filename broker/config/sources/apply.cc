@@ -133,7 +133,7 @@ bool names_a_listener(const std::vector<Setting>& settings) {
     const Option* option = find_option(setting.option);
     const std::string_view name = option == nullptr ? setting.option : section_of(*option).name;
     const auto* kind = std::ranges::find(kListenerKinds, name, &ListenerKind::section);
-    return kind != kListenerKinds.end() && !kind->is_door;
+    return kind != kListenerKinds.end() && kind->gateway == gateway::GatewayId::kNone;
   });
 }
 

@@ -121,7 +121,7 @@ Pause Listener::Parts::accept_some() {
                         .address = address_text(reinterpret_cast<const sockaddr&>(peer)),
                         .listener = settings.number,
                         .stream = make_server_stream(settings.layers),
-                        .is_for_door = settings.is_for_door};
+                        .gateway = settings.gateway};
     if (!hand_on()) {
       return kMailboxPause;
     }

@@ -29,7 +29,7 @@ struct ListenerSettings {
   std::string ip;            // Numeric IPv4 or IPv6 address.
   std::uint16_t port = 0;    // 0 means any free port.
   ServerLayers layers;
-  bool is_for_door = false;
+  gateway::GatewayId gateway = {};
 };
 
 class Listener {

@@ -13,6 +13,7 @@
 #include "broker/front/delivery/mail.h"
 #include "broker/front/front.h"
 #include "broker/front/state/pending_connect.h"
+#include "broker/gateway/gateway.h"
 #include "broker/net/layers/stream.h"
 #include "broker/net/sockets/owned_socket.h"
 #include "broker/net/sockets/rest.h"
@@ -22,10 +23,10 @@ namespace godwit::net {
 // A listener sends this connected, non-blocking socket.
 struct NewSocket {
   OwnedSocket socket;
-  std::string address;             // The peer's address.
-  std::uint16_t listener = 0;      // Index into IoThreadSettings::listener_names.
-  std::unique_ptr<Stream> stream;  // Null for plain TCP.
-  bool is_for_door = false;        // The peer speaks HTTP. The first I/O thread serves it.
+  std::string address;              // The peer's address.
+  std::uint16_t listener = 0;       // Index into IoThreadSettings::listener_names.
+  std::unique_ptr<Stream> stream;   // Null for plain TCP.
+  gateway::GatewayId gateway = {};  // Only the first I/O thread has gateways.
 };
 
 // Another I/O thread hands over a connection whose session lives on the receiving thread.

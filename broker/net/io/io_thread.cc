@@ -17,14 +17,14 @@ IoThread::IoThread(IoThreadSettings settings, const Needs& needs)
       probe_(needs.metrics, settings_.self),
       mailbox_(settings_.mailbox_items_max, poller_.waker()),
       stream_buffers_(settings_.read_buffer_bytes),
-      door_(settings_.door,
-            {needs.front, needs.metrics,
-             [this](front::ConnectionId id) { needs_.authentication.withdraw(id, *this); }}),
+      gateways_(settings_.gateways, needs.front, needs.metrics,
+                [this](front::ConnectionId id) { needs_.authentication.withdraw(id, *this); }),
       sockets_(poller_),
-      closer_({needs.front, door_, sockets_, probe_}, settings_.close_grace),
-      reader_({needs.front, door_, sockets_, closer_, stream_buffers_, needs.clock, probe_, log_},
-              settings_.read_buffer_bytes),
-      flusher_({needs.front, door_, sockets_, closer_, stream_buffers_, needs.clock, probe_}),
+      closer_({needs.front, gateways_, sockets_, probe_}, settings_.close_grace),
+      reader_(
+          {needs.front, gateways_, sockets_, closer_, stream_buffers_, needs.clock, probe_, log_},
+          settings_.read_buffer_bytes),
+      flusher_({needs.front, gateways_, sockets_, closer_, stream_buffers_, needs.clock, probe_}),
       handshakes_({sockets_, closer_, probe_}, settings_.handshakes),
       working_since_(needs.clock.now()) {}
 
@@ -70,8 +70,8 @@ bool IoThread::turn(Duration longest) {
   }
   accept_arrivals(turn);
   turn.now = needs_.clock.now();
-  if (!stalled_ && turn.now >= door_.next_deadline()) {
-    door_.advance(turn);
+  if (!stalled_ && turn.now >= gateways_.next_deadline()) {
+    gateways_.advance(turn);
   }
   needs_.front.tick(turn);
   closer_.expire(turn.now);
@@ -95,7 +95,7 @@ Duration IoThread::wait_time(Instant now, Duration longest) {
   const Instant due =
       std::min({needs_.front.next_deadline(), closer_.next_deadline(), handshakes_.next_deadline(),
                 unread_logins_.empty() ? kNever : unread_logins_.front().due, drained_by_,
-                needs_.shards.next_deadline(), door_.next_deadline()});
+                needs_.shards.next_deadline(), gateways_.next_deadline()});
   // An earlier alarm stays set: it costs only one turn, and deadlines mostly move later.
   if (due == kNever || alarm_at_ <= due) {
     return longest;
@@ -294,7 +294,7 @@ void IoThread::finish_turn(front::Turn& turn) {
     if (worked) {
       continue;  // The answers may have produced mail.
     }
-    door_.poll(turn);
+    gateways_.clients().poll(turn);
     worked = !stalled_ && flusher_.flush_dirty(turn);
     worked = carry_out_effects(turn) || worked;
     worked = closer_.settle(turn) || worked;
@@ -343,7 +343,7 @@ bool IoThread::carry_out_effects(front::Turn& turn) {
 void IoThread::carry_out(front::CloseConnection& effect, front::Turn& turn) {
   const ConnectionIndex index = effect.connection;
   if (!sockets_.has(index)) {
-    door_.close_client(index, turn);
+    gateways_.clients().close(index, turn);
     return;
   }
   closer_.close(index, flusher_.sent_this_turn(index), turn.now);
@@ -379,7 +379,7 @@ void IoThread::carry_out(front::HandOver& effect, front::Turn& /*turn*/) {
 void IoThread::carry_out(front::ResumeInput& effect, front::Turn& /*turn*/) {
   const ConnectionIndex index = effect.connection;
   if (!sockets_.has(index)) {
-    door_.resume_client(index);
+    gateways_.clients().resume(index);
     return;
   }
   if (sockets_.at(index).rest.empty() && !sockets_.at(index).stream_over) {

@@ -60,7 +60,7 @@ struct IoThreadSettings {
   std::size_t mailbox_items_max = 1'024;
   std::size_t read_buffer_bytes = std::size_t{256} << 10U;
   HandshakeSettings handshakes;
-  DoorSettings door;
+  gateway::GatewaySettings gateways;
 };
 
 class IoThread final : public AuthenticationReply {
@@ -182,7 +182,7 @@ class IoThread final : public AuthenticationReply {
   std::vector<IoMailbox*> mailboxes_;
 
   StreamBuffers stream_buffers_;
-  Door door_;
+  gateway::Gateways gateways_;
   SocketTable sockets_;
   Closer closer_;
   Reader reader_;

@@ -114,7 +114,8 @@ void IoThread::accept(NewSocket& fresh, front::Turn& turn) {
   probe_.socket_taken();
   front::PeerInfo info = peer(std::move(fresh.address), fresh.listener);
   info.shakes_hands = fresh.stream != nullptr && !fresh.stream->ready();
-  info.kind = fresh.is_for_door ? front::PeerKind::kGatewaySocket : front::PeerKind::kClient;
+  const bool speaks_mqtt = fresh.gateway == gateway::GatewayId::kNone;
+  info.kind = speaks_mqtt ? front::PeerKind::kClient : front::PeerKind::kGatewaySocket;
   const auto index = needs_.front.accept(std::move(info), turn);
   if (!index) {
     probe_.connection_refused(RefusalReason::kFront);
@@ -126,9 +127,9 @@ void IoThread::accept(NewSocket& fresh, front::Turn& turn) {
                    .rest = {},
                    .connect = {}};
   open(*index, parts, turn);
-  if (fresh.is_for_door && sockets_.has(*index)) {
-    sockets_.at(*index).is_at_door = true;
-    door_.accept(*index, fresh.listener, turn);
+  if (!speaks_mqtt && sockets_.has(*index)) {
+    sockets_.at(*index).gateway = fresh.gateway;
+    gateways_.at(fresh.gateway, turn.now).accept(*index, fresh.listener);
   }
 }
 
@@ -169,7 +170,7 @@ void IoThread::take(Stop& stop, front::Turn& turn) {
   }
   phase_ = Phase::kDraining;
   drained_by_ = add_saturating(turn.now, settings_.drain_deadline);
-  door_.stop(turn);
+  gateways_.stop(turn.now);
   // The shards learn of the stop now, because vanished clients may delay the drain.
   needs_.front.stop(needs_.shards.leave(), turn, stop.server_reference);
 }

@@ -78,8 +78,8 @@ bool Closer::settle(front::Turn& turn) {
     if (socket.state != SocketState::kLost) {
       continue;
     }
-    if (socket.is_at_door) {
-      needs_.door.lost(index);
+    if (socket.gateway != gateway::GatewayId::kNone) {
+      needs_.gateways.at(socket.gateway, turn.now).lost(index);
     }
     needs_.front.lost(index, turn);
     if (socket.failed || !has_unsent(index)) {

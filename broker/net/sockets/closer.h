@@ -21,7 +21,7 @@
 
 #include "base/time.h"
 #include "broker/front/front.h"
-#include "broker/net/door/door.h"
+#include "broker/gateway/gateways.h"
 #include "broker/net/probe.h"
 #include "broker/net/sockets/socket_table.h"
 
@@ -31,7 +31,7 @@ class Closer {
  public:
   struct Needs {
     front::Front& front;
-    Door& door;
+    gateway::Gateways& gateways;
     SocketTable& sockets;
     IoProbe& probe;
   };

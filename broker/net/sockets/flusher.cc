@@ -44,7 +44,7 @@ void Flusher::writable(ConnectionIndex index, front::Turn& turn) {
 void Flusher::flush(ConnectionIndex index, front::Turn& turn) {
   check_leases(turn);
   if (!needs_.sockets.has(index)) {
-    needs_.door.flush_client(index, turn);
+    needs_.gateways.clients().flush(index, turn);
     return;
   }
   if (needs_.sockets.at(index).failed || needs_.sockets.waits_to_write(index)) {

@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "broker/front/front.h"
-#include "broker/net/door/door.h"
+#include "broker/gateway/gateways.h"
 #include "broker/net/probe.h"
 #include "broker/net/sockets/closer.h"
 #include "broker/net/sockets/socket_table.h"
@@ -26,7 +26,7 @@ class Flusher {
  public:
   struct Needs {
     front::Front& front;
-    Door& door;
+    gateway::Gateways& gateways;
     SocketTable& sockets;
     Closer& closer;
     StreamBuffers& buffers;

@@ -150,8 +150,8 @@ void Reader::nothing_read(ConnectionIndex index, ssize_t result) {
 }
 
 void Reader::deliver(ConnectionIndex index, ByteView input, front::Turn& turn) {
-  if (needs_.sockets.at(index).is_at_door) {
-    needs_.door.receive(index, as_text(input), turn);
+  if (const auto id = needs_.sockets.at(index).gateway; id != gateway::GatewayId::kNone) {
+    needs_.gateways.at(id, turn.now).receive(index, as_text(input));
     return;
   }
   Rest& rest = needs_.sockets.at(index).rest;

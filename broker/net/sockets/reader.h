@@ -14,7 +14,7 @@
 #include "base/bytes.h"
 #include "base/telemetry/log.h"
 #include "broker/front/front.h"
-#include "broker/net/door/door.h"
+#include "broker/gateway/gateways.h"
 #include "broker/net/probe.h"
 #include "broker/net/sockets/closer.h"
 #include "broker/net/sockets/socket_table.h"
@@ -25,7 +25,7 @@ class Reader {
  public:
   struct Needs {
     front::Front& front;
-    Door& door;
+    gateway::Gateways& gateways;
     SocketTable& sockets;
     Closer& closer;
     StreamBuffers& buffers;

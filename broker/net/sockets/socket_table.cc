@@ -28,7 +28,7 @@ bool SocketTable::open(front::ConnectionIndex index, OwnedSocket& handle) {
   socket.handshake = HandshakeState::kNone;
   socket.peer_closed = false;
   socket.stream_over = false;
-  socket.is_at_door = false;
+  socket.gateway = gateway::GatewayId::kNone;
   socket.failed = false;
   ++count_;
   return true;

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "broker/front/common/ids.h"
+#include "broker/gateway/gateway.h"
 #include "broker/net/layers/stream.h"
 #include "broker/net/sockets/owned_socket.h"
 #include "broker/net/sockets/poller.h"
@@ -47,10 +48,10 @@ struct Socket {
   Interest interest = Interest::kNone;
   bool peer_closed = false;  // The peer's direction has ended; ours may still be open.
   HandshakeState handshake = HandshakeState::kNone;
-  bool was_queued = false;   // The handshake's timeout starts when it leaves the queue.
-  bool stream_over = false;  // A layer has ended the stream; earlier input may still wait.
-  bool is_at_door = false;   // The input goes to the door, and not to the front.
-  bool failed = false;       // The socket has failed in both directions.
+  bool was_queued = false;          // The handshake's timeout starts when it leaves the queue.
+  bool stream_over = false;         // A layer has ended the stream; earlier input may still wait.
+  gateway::GatewayId gateway = {};  // It takes the input instead of the front.
+  bool failed = false;              // The socket has failed in both directions.
 };
 // This is the room's share of the 700 bytes that an idle connection may cost (docs/performance.md).
 static_assert(sizeof(Socket) <= 72);
@@ -63,7 +64,7 @@ class SocketTable {
   // Fills the slot and polls for input. If the poller is full, returns false and the caller keeps
   // `handle`.
   [[nodiscard]] bool open(front::ConnectionIndex index, OwnedSocket& handle);
-  // Returns false for a connection that has ended, and for a door's local client.
+  // Returns false for a connection that has ended, and for a gateway's local client.
   [[nodiscard]] bool has(front::ConnectionIndex index) const {
     return index.value() < sockets_.size() && at(index).state != SocketState::kFree;
   }

@@ -5,14 +5,14 @@
 #include <string>
 
 #include "base/check.h"
+#include "broker/gateway/http/call.h"
+#include "broker/gateway/http/caller.h"
+#include "broker/gateway/http/limits.h"
 #include "broker/http/body.h"
 #include "broker/mqtt/codec/decoder.h"
 #include "broker/mqtt/codec/encoder.h"
-#include "broker/net/door/http/call.h"
-#include "broker/net/door/http/caller.h"
-#include "broker/net/door/limits.h"
 
-namespace godwit::net {
+namespace godwit::door {
 namespace {
 
 constexpr std::size_t kBodyBytesMax = 100;
@@ -40,7 +40,7 @@ BodyOutcome read_body(const http::Head& head, std::string_view wire, std::size_t
   return {std::string(body.text()), body.is_complete() ? std::optional(used) : std::nullopt, {}};
 }
 
-void check_call(const DoorCall& call) {
+void check_call(const Call& call) {
   for (const std::string& filter : call.filters) {
     CHECK(!mqtt::TopicFilter::check(filter, kSmallLimits));
   }
@@ -60,7 +60,7 @@ void check_call(const DoorCall& call) {
 }
 
 void check_request(std::string_view wire) {
-  const auto head = http::parse_head(wire, DoorLimits::kHeadBytes, "");
+  const auto head = http::parse_head(wire, Limits::kHeadBytes, "");
   if (!head || !head->has_value() || (*head)->body_bytes > kBodyBytesMax) {
     return;
   }
@@ -80,9 +80,9 @@ void check_request(std::string_view wire) {
 }
 
 }  // namespace
-}  // namespace godwit::net
+}  // namespace godwit::door
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  godwit::net::check_request({reinterpret_cast<const char*>(data), size});
+  godwit::door::check_request({reinterpret_cast<const char*>(data), size});
   return 0;
 }

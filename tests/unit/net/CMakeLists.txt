@@ -6,5 +6,5 @@ add_room_test(net LABELS threaded
           service_thread_test.cc several_threads_test.cc stream_io_test.cc stream_test.cc test_transforms.cc
           tls_file_test.cc
           tls_test.cc websocket_io_test.cc websocket_test.cc
-  MAY_USE base mqtt access crypto front client testkit layers_testkit
+  MAY_USE base mqtt access crypto front client door testkit layers_testkit
   PACKAGES OpenSSL::SSL OpenSSL::Crypto)

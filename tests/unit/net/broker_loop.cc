@@ -5,6 +5,7 @@
 #include <string>
 
 #include "broker/access/rules/policy.h"
+#include "broker/gateway/http/door.h"
 #include "broker/mqtt/codec/decoder.h"
 #include "broker/mqtt/codec/encoder.h"
 #include "broker/mqtt/frame.h"
@@ -78,7 +79,7 @@ BrokerLoop::BrokerLoop(const LoopOptions& options)
     IoThreadSettings settings;
     settings.self = ThreadIndex(i);
     settings.listener_names = {"test"};
-    settings.door.origins.resize(1);
+    settings.gateways.makers[gateway::GatewayId::kHttp] = door::door_with({.origins = {{}}});
     settings.close_grace = kCloseGrace;
     settings.drain_deadline = kDrainDeadline;
     settings.mailbox_items_max = options.mailbox_items_max;
@@ -110,8 +111,8 @@ Peer BrokerLoop::connect(std::size_t thread, std::unique_ptr<Stream> stream, int
 
 Peer BrokerLoop::connect_to_door(int buffer_bytes) {
   Pair pair = connected_pair(buffer_bytes);
-  threads_[0].io->mailbox().post_always(
-      NewSocket{.socket = std::move(pair.server), .address = "peer", .is_for_door = true});
+  threads_[0].io->mailbox().post_always(NewSocket{
+      .socket = std::move(pair.server), .address = "peer", .gateway = gateway::GatewayId::kHttp});
   return std::move(pair.client);
 }
 

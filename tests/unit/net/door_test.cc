@@ -5,7 +5,7 @@
 #include <random>
 #include <string>
 
-#include "broker/net/door/limits.h"
+#include "broker/gateway/http/limits.h"
 #include "tests/unit/net/broker_loop.h"
 
 namespace godwit::net::test {
@@ -62,8 +62,8 @@ class HttpPeer {
 class HttpDoor : public testing::Test {
  public:
   void pass(Duration time) {
-    for (; time > Duration::zero(); time -= DoorLimits::kSweep) {
-      loop.clock.advance(DoorLimits::kSweep);
+    for (; time > Duration::zero(); time -= door::Limits::kSweep) {
+      loop.clock.advance(door::Limits::kSweep);
       loop.turn();
     }
   }
@@ -73,7 +73,7 @@ class HttpDoor : public testing::Test {
   // Whatever a test has done, nothing stays once its peers have gone.
   void TearDown() override {
     EXPECT_TRUE(loop.run_until([&] {
-      loop.clock.advance(DoorLimits::kIdleClient);
+      loop.clock.advance(door::Limits::kIdleClient);
       return loop.front(0).connection_count() == 0;
     }));
     EXPECT_TRUE(reaches("godwit_door_connections", 0));
@@ -129,7 +129,7 @@ TEST_F(HttpDoor, a_body_is_not_read_before_its_login) {
   HttpPeer peer(loop, door_head("POST /v1/topics/t", "Content-Length: 9001\r\n") + "x");
   ASSERT_TRUE(reaches("godwit_door_held_bytes", 1));
   peer.send(std::string(9'000, 'x'));
-  pass(DoorLimits::kSweep);
+  pass(door::Limits::kSweep);
   EXPECT_EQ(loop.metric("godwit_door_held_bytes"), 1);
   loop.authentication.answer_all();
   EXPECT_TRUE(peer.sees("200 OK"));
@@ -149,11 +149,11 @@ TEST_F(HttpDoor, a_login_is_checked_once_in_five_minutes) {
   for (int minute_halves = 0; minute_halves < 10; ++minute_halves) {
     ASSERT_TRUE(HttpPeer(loop, post).sees("200 OK"));
     loop.authentication.hold = true;
-    pass(DoorLimits::kLogin / 10);
+    pass(door::Limits::kLogin / 10);
   }
   HttpPeer peer(loop, post);
   ASSERT_TRUE(loop.run_until([&] { return loop.authentication.waiting() == 1; }));
-  pass(DoorLimits::kAnswer);
+  pass(door::Limits::kAnswer);
   EXPECT_TRUE(peer.sees("503 Service Unavailable"));
 }
 
@@ -187,9 +187,9 @@ TEST_F(HttpDoor, unfinished_bodies_share_a_budget) {
 TEST_F(HttpDoor, an_idle_stream_has_heartbeats_and_outlives_all_timeouts) {
   HttpPeer stream(loop, door_head("GET /v1/events?filter=a+b/+"));
   ASSERT_TRUE(stream.sees("retry: 2000\n\n"));
-  pass(DoorLimits::kHeartbeat);
+  pass(door::Limits::kHeartbeat);
   ASSERT_TRUE(stream.sees(":\n\n"));
-  pass(2 * DoorLimits::kLogin);
+  pass(2 * door::Limits::kLogin);
   LoopClient publisher(loop, "publisher");
   publisher.publish("a b/\r\n", "\n\nevent: x");
   EXPECT_TRUE(
@@ -207,7 +207,7 @@ TEST_F(HttpDoor, a_stream_that_nobody_reads_is_bounded_and_then_closed) {
   }
   ASSERT_TRUE(reaches("godwit_publish_received_total", 400));
   EXPECT_LT(loop.front(0).output_bytes(), 1'200'000U);
-  pass(3 * DoorLimits::kUnread);
+  pass(3 * door::Limits::kUnread);
   EXPECT_EQ(loop.metric("godwit_door_unread_total"), 1);
 }
 
@@ -219,7 +219,7 @@ TEST_F(HttpDoor, a_stream_that_was_backed_up_goes_on) {
     publisher.publish("t", std::string(10'000, 'x'));
   }
   ASSERT_TRUE(reaches("godwit_publish_received_total", 50));
-  EXPECT_GT(loop.front(0).output_bytes(), 2 * DoorLimits::kUnsentBytes);
+  EXPECT_GT(loop.front(0).output_bytes(), 2 * door::Limits::kUnsentBytes);
   EXPECT_TRUE(stream.sees("id: 50\n"));
 }
 
@@ -233,7 +233,7 @@ TEST_F(HttpDoor, a_batch_is_acknowledged_once_even_if_the_next_is_alike) {
   const std::string post = door_request("POST /v1/topics/t", "same");
   peer.send(post + post + door_head(fetch));
   const std::string first = peer.batch_name();
-  pass(DoorLimits::kIdleClient + 2 * DoorLimits::kSweep);
+  pass(door::Limits::kIdleClient + 2 * door::Limits::kSweep);
   ASSERT_EQ(loop.front(0).connection_count(), 1U);
 
   peer.send(door_head(fetch + "&ack=" + first));
@@ -261,13 +261,13 @@ TEST_F(HttpDoor, the_name_of_a_batch_fits_no_other_queue_and_no_later_one) {
 
 TEST_F(HttpDoor, clients_that_wait_for_later_requests_are_bounded) {
   HttpPeer peer(loop);
-  for (std::size_t blanks = 1; blanks < DoorLimits::kSharedClients + 10; ++blanks) {
+  for (std::size_t blanks = 1; blanks < door::Limits::kSharedClients + 10; ++blanks) {
     peer.send(door_head("POST /v1/topics/t",
                         "Authorization: Basic" + std::string(blanks, ' ') + "YTpi\r\n"));
     ASSERT_TRUE(peer.sees("200 OK"));
   }
-  pass(2 * DoorLimits::kSweep);
-  EXPECT_EQ(loop.front(0).connection_count(), DoorLimits::kSharedClients + 1);
+  pass(2 * door::Limits::kSweep);
+  EXPECT_EQ(loop.front(0).connection_count(), door::Limits::kSharedClients + 1);
 }
 
 TEST_F(HttpDoor, a_stop_ends_streams_with_the_reason) {

@@ -1,0 +1,58 @@
+// Gateways holds the gateways of one I/O thread, and the local clients of all of them.
+#pragma once
+
+#include <algorithm>
+#include <functional>
+#include <map>
+#include <memory>
+#include <utility>
+
+#include "broker/gateway/gateway.h"
+#include "broker/gateway/local/local_clients.h"
+
+namespace godwit::gateway {
+
+struct GatewaySettings {
+  using Make = std::function<std::unique_ptr<Gateway>(LocalClients&, MetricSheet&)>;
+  std::map<GatewayId, Make> makers;
+  HashKey id_key;  // This random key makes client ids unique.
+};
+
+class Gateways {
+ public:
+  Gateways(const GatewaySettings& settings, front::Front& front, MetricSheet& metrics,
+           LocalClients::Withdraw withdraw)
+      : clients_(front, settings.id_key, std::move(withdraw)) {
+    for (const auto& [id, make] : settings.makers) {
+      all_.emplace(id, make(clients_, metrics));
+    }
+  }
+
+  [[nodiscard]] LocalClients& clients() { return clients_; }
+  [[nodiscard]] Gateway& at(GatewayId id, Instant now) {
+    clients_.set_now(now);
+    return *all_.at(id);
+  }
+
+  // Call it at most once a turn, before Front::tick, so that no turn goes round in circles.
+  void advance(front::Turn& turn) {
+    std::ranges::for_each(all_, [&](const auto& one) { at(one.first, turn.now).advance(); });
+    clients_.advance(turn);
+  }
+  [[nodiscard]] Instant next_deadline() const {
+    Instant next = clients_.next_deadline();
+    for (const auto& [id, gateway] : all_) {
+      next = std::min(next, gateway->next_deadline());
+    }
+    return next;
+  }
+  void stop(Instant now) {
+    std::ranges::for_each(all_, [&](const auto& one) { at(one.first, now).stop(); });
+  }
+
+ private:
+  LocalClients clients_;
+  std::map<GatewayId, std::unique_ptr<Gateway>> all_;  // Their sockets refer to the clients.
+};
+
+}  // namespace godwit::gateway

@@ -1,0 +1,199 @@
+#include "broker/gateway/http/call.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <utility>
+
+#include "base/encoding/base64.h"
+#include "base/encoding/percent.h"
+#include "base/encoding/split.h"
+#include "broker/gateway/http/limits.h"
+#include "broker/http/parts.h"
+#include "broker/mqtt/codec/properties.h"
+#include "broker/mqtt/text/topic.h"
+#include "broker/mqtt/text/utf8.h"
+
+namespace godwit::door {
+namespace {
+
+// A Flaw ends a sentence about a part of the request. It is empty if the part is valid.
+using Flaw = std::string;
+
+bool has_path(const Route& route, std::string_view path) {
+  const std::string_view fixed = route.path.substr(0, route.path.find('{'));
+  return fixed == route.path ? path == fixed : path.starts_with(fixed);
+}
+
+Flaw flaw_of(std::optional<mqtt::TopicError> error) {
+  return error ? fmt::format("is not valid: {}", mqtt::explain(*error)) : Flaw();
+}
+
+Flaw read_number(std::string_view text, std::uint32_t min, std::uint32_t max, std::uint32_t& to) {
+  const auto [end, error] = std::from_chars(text.begin(), text.end(), to);
+  const bool is_valid = error == std::errc() && end == text.end() && to >= min && to <= max;
+  return is_valid ? Flaw() : fmt::format("must be a number from {} to {}", min, max);
+}
+
+class CallReader {
+ public:
+  CallReader(Call& call, const mqtt::CodecLimits& limits)
+      : call_(call), route_(kRoutes[call.kind]), limits_(limits), properties_(call.properties) {}
+
+  // Returns a sentence about the first part that is not valid, or an empty text.
+  std::string read(const http::Request& request) {
+    if (const Flaw flaw = read_name(http::path_in(request.target)); !flaw.empty()) {
+      return fmt::format("The {} {}.", is_about_queue() ? "name of the queue" : "topic", flaw);
+    }
+    for (const auto& [name, raw] : http::query_in(request.target)) {
+      if (const Flaw flaw = read_parameter(name, raw); !flaw.empty()) {
+        return fmt::format("The parameter `{}` {}.", name, flaw);
+      }
+    }
+    if (call_.filters.empty() && (call_.kind == Call::kListen || call_.kind == Call::kFetch)) {
+      return "The parameter `filter` is missing.";
+    }
+    const std::string_view type = request.field("Content-Type");
+    if (type.empty()) {
+      return {};
+    }
+    properties_.text(mqtt::PropertyId::kContentType, type);
+    return mqtt::find_invalid_utf8(type) ? "The Content-Type is not UTF-8." : "";
+  }
+
+ private:
+  [[nodiscard]] bool is_about_queue() const { return route_.path.ends_with("{name}"); }
+
+  Flaw read_name(std::string_view path) {
+    const std::size_t begin = route_.path.find('{');
+    if (begin == std::string_view::npos) {
+      return {};
+    }
+    auto name = percent_decoded(path.substr(begin));
+    if (!name) {
+      return "has a % without two hexadecimal digits";
+    }
+    call_.name = std::move(*name);
+    if (is_about_queue()) {
+      const bool is_valid = !call_.name.empty() && call_.name.size() <= Limits::kQueueNameBytes &&
+                            percent_encoded(call_.name) == call_.name;
+      return is_valid ? Flaw()
+                      : fmt::format("must be 1 to {} letters, digits, -, _ and ~",
+                                    Limits::kQueueNameBytes);
+    }
+    if (call_.name == "$share" || call_.name.starts_with("$share/")) {
+      return "may not begin with $share";
+    }
+    return flaw_of(mqtt::TopicName::check(call_.name, limits_));
+  }
+
+  Flaw read_parameter(std::string_view name, std::string_view raw) {
+    if (std::ranges::count(split(route_.parameters, ' '), name) == 0) {
+      return fmt::format("is unknown. This route takes: {}",
+                         route_.parameters.empty() ? "none" : route_.parameters);
+    }
+    std::size_t times_max = name == "filter" ? Limits::kFilters : 1;
+    if (name == "userProperty") {
+      times_max = limits_.user_properties_max;
+    }
+    if (std::cmp_greater_equal(std::ranges::count(seen_, name), times_max)) {
+      return fmt::format("is given too often; the limit is {}", times_max);
+    }
+    seen_.push_back(name);
+    const auto value = http::query_decoded(raw, name == "filter");
+    if (!value || mqtt::find_invalid_utf8(*value)) {
+      return "is not UTF-8, has %00, or has a % without two hexadecimal digits";
+    }
+    if (name == "qos") {
+      call_.qos = *value == "0" ? mqtt::Qos::kAtMostOnce : mqtt::Qos::kAtLeastOnce;
+      return *value == "0" || *value == "1" ? "" : "must be 0 or 1";
+    }
+    return call_.publishes() ? read_for_message(name, *value) : read_for_subscription(name, *value);
+  }
+
+  Flaw read_for_message(std::string_view name, std::string_view value) {
+    if (name == "retain") {
+      call_.retain = value == "true";
+      return value == "true" || value == "false" ? "" : "must be true or false";
+    }
+    if (name == "messageExpiry") {
+      return read_number(value, 1, UINT32_MAX, call_.message_expiry_seconds.emplace());
+    }
+    if (name == "responseTopic") {
+      properties_.text(mqtt::PropertyId::kResponseTopic, value);
+      return flaw_of(mqtt::TopicName::check(value, limits_));
+    }
+    if (name == "correlationData") {
+      const std::optional<Bytes> data = from_base64(value);
+      properties_.text(mqtt::PropertyId::kCorrelationData, data ? as_text(*data) : "");
+      return data ? "" : "must be base64, with + written as %2B";
+    }
+    const std::size_t colon = value.find(':');
+    if (colon == std::string_view::npos) {
+      return "must be NAME:VALUE";
+    }
+    properties_.pair(value.substr(0, colon), value.substr(colon + 1));
+    return {};
+  }
+
+  Flaw read_for_subscription(std::string_view name, std::string_view value) {
+    if (name == "filter") {
+      call_.filters.emplace_back(value);
+      return flaw_of(mqtt::TopicFilter::check(value, limits_));
+    }
+    if (name == "max") {
+      return read_number(value, 0, Limits::kBatchMessages, call_.messages_max);
+    }
+    if (name == "wait") {
+      return read_number(value, 0, Limits::kWaitSeconds, call_.wait_seconds);
+    }
+    if (name == "sessionExpiry") {
+      return read_number(value, 1, UINT32_MAX, call_.session_expiry_seconds);
+    }
+    call_.ack = value;
+    return {};
+  }
+
+  Call& call_;
+  const Route& route_;
+  const mqtt::CodecLimits& limits_;
+  mqtt::PropertiesWriter properties_;
+  std::vector<std::string_view> seen_;
+};
+
+}  // namespace
+
+Result<Call, Problem> parse_call(const http::Request& request, const mqtt::CodecLimits& limits) {
+  const std::string_view method =
+      request.method == "HEAD" ? "GET" : std::string_view(request.method);
+  const auto* route = std::ranges::find_if(kRoutes, [&](const Route& one) {
+    return one.method == method && has_path(one, http::path_in(request.target));
+  });
+  if (route == kRoutes.end()) {
+    return fail(
+        Problem{methods_for(request.target).empty() ? Problem::kNoRoute : Problem::kWrongMethod});
+  }
+  Call call;
+  call.kind = static_cast<Call::Kind>(route - kRoutes.begin());
+  call.retain = call.kind == Call::kSet || call.kind == Call::kForget;
+  if (call.kind == Call::kListen) {
+    call.qos = mqtt::Qos::kAtMostOnce;
+  }
+  if (std::string flaw = CallReader(call, limits).read(request); !flaw.empty()) {
+    return fail(Problem{Problem::kBadRequest, std::move(flaw)});
+  }
+  return call;
+}
+
+std::string methods_for(std::string_view target) {
+  std::string methods;
+  for (const Route& route : kRoutes) {
+    if (has_path(route, http::path_in(target))) {
+      methods.append(methods.empty() ? "" : ", ").append(route.method);
+    }
+  }
+  return methods;
+}
+
+}  // namespace godwit::door

@@ -1,0 +1,24 @@
+// The connections and clients of the door share this state.
+#pragma once
+
+#include <string>
+
+#include "broker/gateway/http/limits.h"
+#include "broker/gateway/http/probe.h"
+#include "broker/gateway/local/local_clients.h"
+
+namespace godwit::door {
+
+struct Context {
+  gateway::LocalClients& clients;
+  Probe probe;
+  front::GatewayPort& port = clients.port();
+  gateway::Budget budget = {port.settings(), probe.held_bytes};
+  gateway::DueList due = {};  // These connections go on in the next turn.
+  std::string head = {};      // The head of each answer is made here.
+
+  [[nodiscard]] Instant now() const { return clients.now(); }
+  [[nodiscard]] const mqtt::CodecLimits& codec() const { return port.settings().limits.codec; }
+};
+
+}  // namespace godwit::door

@@ -1,0 +1,123 @@
+#include "broker/gateway/http/door.h"
+
+#include <fmt/format.h>
+
+#include <unordered_map>
+#include <utility>
+
+#include "broker/gateway/http/caller.h"
+#include "broker/gateway/http/clients/choice.h"
+#include "broker/gateway/http/page/documents.h"
+
+namespace godwit::door {
+
+namespace {
+
+using front::ConnectionIndex;
+
+class Door final : public gateway::Gateway {
+ public:
+  Door(DoorSettings settings, gateway::LocalClients& clients, MetricSheet& metrics)
+      : settings_(std::move(settings)), context_{clients, Probe(metrics)} {}
+
+  void accept(ConnectionIndex socket, std::uint16_t listener) override;
+  void receive(ConnectionIndex socket, std::string_view input) override;
+  void lost(ConnectionIndex socket) override { connections_.erase(socket.value()); }
+  void advance() override;
+  [[nodiscard]] Instant next_deadline() const override {
+    return context_.due.empty() ? next_sweep_ : Instant::min();
+  }
+  void stop() override {
+    std::ranges::for_each(connections_, [](auto& one) { one.second.stop(); });
+  }
+
+ private:
+  void route(Connection& caller, const http::Request& request);
+  void serve(Connection& caller, const http::Request& request);
+
+  const DoorSettings settings_;
+  Context context_;
+  std::unordered_map<std::uint32_t, Connection> connections_;  // The key is the front's index.
+  const Connection::Router router_ = std::bind_front(&Door::route, this);
+  Instant next_sweep_ = kNever;
+};
+
+void Door::route(Connection& caller, const http::Request& request) {
+  auto cors = check_origin(request, settings_.origins.at(caller.listener()));
+  if (!cors) {
+    return caller.refuse(cors.error());
+  }
+  std::string& fields = caller.request().answer_fields;
+  fields = std::move(*cors);
+  auto call = parse_call(request, context_.codec());
+  if (call) {
+    caller.request().call = std::move(*call);
+    return serve(caller, request);
+  }
+  if (call.error().kind != Problem::kWrongMethod) {
+    return caller.refuse(call.error());
+  }
+  const std::string methods = methods_for(request.target);
+  fields += fmt::format("Allow: {}\r\n", methods);
+  if (request.method != "OPTIONS") {
+    return caller.refuse(call.error());
+  }
+  fields += fmt::format(
+      "Access-Control-Allow-Methods: {}\r\nAccess-Control-Max-Age: 600\r\n"
+      "Access-Control-Allow-Headers: Authorization, Content-Type, Last-Event-ID\r\n",
+      methods);
+  caller.answer({.status = 204});
+}
+
+void Door::serve(Connection& caller, const http::Request& request) {
+  const Call::Kind kind = caller.request().call.kind;
+  context_.probe.requests[kind]->increment();
+  if (kind == Call::kDescribe) {
+    return caller.answer({.body = door_openapi(), .content_type = "application/yaml"});
+  }
+  if (kind == Call::kPage) {
+    const WebPage page = web_page(assembled_page());
+    return caller.answer(
+        {.body = page.html,
+         .content_type = "text/html; charset=utf-8",
+         .fields = fmt::format("Content-Security-Policy: {}\r\n", page.content_security_policy)});
+  }
+  if (const auto client = client_for(caller, request.field("Authorization"), context_)) {
+    caller.hand_to(**client);
+  } else {
+    caller.refuse(client.error());
+  }
+}
+
+void Door::accept(ConnectionIndex socket, std::uint16_t listener) {
+  connections_.erase(socket.value());  // A closed connection may still have this index.
+  connections_.try_emplace(socket.value(), context_, socket, listener);
+  next_sweep_ = std::min(next_sweep_, context_.now() + Limits::kSweep);
+}
+
+void Door::receive(ConnectionIndex socket, std::string_view input) {
+  if (const auto found = connections_.find(socket.value()); found != connections_.end()) {
+    found->second.receive(input, router_);
+    if (found->second.is_closed()) {
+      connections_.erase(found);
+    }
+  }
+}
+
+void Door::advance() {
+  if (context_.now() >= next_sweep_) {
+    std::ranges::for_each(connections_, [](auto& one) { one.second.sweep(); });
+    next_sweep_ = connections_.empty() ? kNever : context_.now() + Limits::kSweep;
+  }
+  context_.due.work_off([&](ConnectionIndex socket) { receive(socket, {}); });
+}
+
+}  // namespace
+
+gateway::GatewaySettings::Make door_with(DoorSettings settings) {
+  return [its = std::move(settings)](gateway::LocalClients& clients, MetricSheet& metrics) {
+    return std::make_unique<Door>(its, clients, metrics);
+  };
+}
+
+}  // namespace godwit::door

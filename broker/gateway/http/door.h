@@ -1,0 +1,17 @@
+// The HTTP door is the gateway that lets scripts and web pages publish and receive (docs/http.md).
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "broker/gateway/gateways.h"
+
+namespace godwit::door {
+
+struct DoorSettings {
+  std::vector<std::vector<std::string>> origins;  // Each listener serves these foreign web pages.
+};
+
+[[nodiscard]] gateway::GatewaySettings::Make door_with(DoorSettings settings);
+
+}  // namespace godwit::door

@@ -1,0 +1,121 @@
+#include "broker/gateway/local/local_client.h"
+
+#include <utility>
+#include <vector>
+
+namespace godwit::gateway {
+
+LocalClient::LocalClient(Needs needs)
+    : context_(needs.context),
+      mqtt_(std::move(needs.settings)),
+      current_until_(now() + Limits::kLogin),
+      used_(now()),
+      index_(needs.index),
+      access_version_(context_.port.access_version()) {
+  mqtt_.connect(now());
+  wake();
+}
+
+void LocalClient::wake() {
+  if (!std::exchange(is_due_, true)) {
+    context_.due.add(index_);
+  }
+}
+
+void LocalClient::poll_later() {
+  if (!std::exchange(is_polled_, true)) {
+    context_.polled.add(index_);
+  }
+}
+
+void LocalClient::poll(front::Front& front, front::Turn& turn) {
+  is_polled_ = false;
+  receive(front, turn);
+}
+
+void LocalClient::send(front::Front& front, front::Turn& turn) {
+  is_due_ = false;
+  // Input that the front holds back is offered again after its effect ResumeInput.
+  if (!mqtt_.output().empty() && front.wants_input(index_)) {
+    mqtt_.sent(front.receive(index_, mqtt_.output(), turn), now());
+    go_on();
+  }
+}
+
+void LocalClient::receive(front::Front& front, front::Turn& turn) {
+  const std::size_t output_before = mqtt_.output().size();
+  const front::WriteBuffer& buffer = front.write_buffer(index_);
+  for (ByteView chunk; is_open() && takes_output() && buffer.gather({&chunk, 1}) == 1;) {
+    take(chunk);
+    front.written(index_, chunk.size(), turn);
+  }
+  if (is_open() && !buffer.empty()) {
+    poll_later();
+  }
+  if (mqtt_.output().size() > output_before) {
+    wake();
+  }
+  go_on();
+}
+
+void LocalClient::take(ByteView bytes) {
+  const bool continues = !unfinished_.empty();
+  if (continues) {
+    append(unfinished_, bytes);
+    bytes = unfinished_;
+  }
+  const ByteView rest = bytes.subspan(mqtt_.receive(bytes, now(), *this));
+  if (!continues || rest.size() < bytes.size()) {
+    unfinished_ = Bytes(rest.begin(), rest.end());
+  }
+}
+
+void LocalClient::sweep() {
+  // Output may hold QoS 0 messages whose requests are answered.
+  const bool is_unused = !has_requests() && mqtt_.output().empty();
+  if (is_unused && (!is_current() || now() >= used_ + Limits::kIdleClient)) {
+    disconnect();
+  } else if (now() >= mqtt_.next_deadline()) {
+    mqtt_.tick(now(), *this);
+    wake();
+  }
+}
+
+void LocalClient::disconnect() {
+  mqtt_.disconnect();
+  wake();
+}
+
+void LocalClient::refused(const client::Refusal& refusal) {
+  const bool lacks_login = refusal.reason == mqtt::ReasonCode::kNotAuthorized;
+  failed(lacks_login ? mqtt::ReasonCode::kBadUserNameOrPassword : refusal.reason, {});
+}
+
+Result<void, client::RequestError> LocalClient::subscribe(std::span<const std::string> filters,
+                                                          mqtt::SubscriptionOptions options) {
+  std::vector<mqtt::FilterRequest> requests;
+  for (const std::string& filter : filters) {
+    requests.push_back({mqtt::TopicFilter::from_checked(filter), options});
+  }
+  const auto id = mqtt_.subscribe(requests, 0, now());
+  if (!id) {
+    return fail(id.error());
+  }
+  subscribe_id_ = *id;
+  wake();
+  return {};
+}
+
+void LocalClient::subscribed(mqtt::PacketId id, ByteView reason_codes) {
+  if (id != subscribe_id_) {
+    return;
+  }
+  for (const std::byte code : reason_codes) {
+    if (const auto reason = static_cast<mqtt::ReasonCode>(code); mqtt::is_error(reason)) {
+      return failed(reason, {});
+    }
+  }
+  granted();
+}
+
+}  // namespace godwit::gateway

@@ -1,0 +1,138 @@
+#include "broker/gateway/local/local_clients.h"
+
+#include <fmt/compile.h>
+#include <fmt/format.h>
+
+#include <utility>
+
+namespace godwit::gateway {
+
+LocalClient* LocalClients::find_shared(const Caller& caller) {
+  if (const auto found = caller.purpose ? shared_.find(key_of(caller)) : shared_.end();
+      found != shared_.end()) {
+    Entry& entry = all_.at(found->second.value());
+    if (entry.client->is_current()) {
+      return entry.client.get();
+    }
+    shared_.erase(std::exchange(entry.shared, shared_.end()));
+  }
+  return nullptr;
+}
+
+Result<LocalClient*, mqtt::ReasonCode> LocalClients::log_in(const Caller& caller,
+                                                            client::ClientSettings settings,
+                                                            const Make& make) {
+  settings.connects_once = true;
+  settings.keep_alive_seconds = 0;
+  settings.limits.in_flight_max = client::kInFlightCeiling;
+  if (settings.client_id.empty()) {
+    ++made_;
+    settings.client_id = fmt::format("{}{:016x}", front::kLocalClientPrefix,
+                                     siphash(id_key_, std::as_bytes(std::span(&made_, 1))));
+  }
+  if (!client::check(settings)) {
+    return fail(mqtt::ReasonCode::kClientIdentifierNotValid);
+  }
+  front::Turn turn{now()};
+  const auto index = front_.accept({.address = std::string(caller.address),
+                                    .answered_early = caller.answered_early,
+                                    .shakes_hands = true,
+                                    .kind = front::PeerKind::kLocalClient},
+                                   turn);
+  if (!index) {
+    return fail(mqtt::ReasonCode::kServerShuttingDown);
+  }
+  front_.identified(*index, {.certificate_name = std::string(caller.certificate_name)}, turn);
+  Entry& entry =
+      all_[index->value()] = {make({context_, *index, std::move(settings)}), shared_.end()};
+  if (caller.purpose && shared_.size() < Limits::kSharedClients) {
+    entry.shared = shared_.emplace(key_of(caller), *index).first;
+  } else {
+    entry.client->retire();
+  }
+  next_sweep_ = std::min(next_sweep_, now() + Limits::kSweep);
+  return entry.client.get();
+}
+
+// The key begins with a keyed hash, so that the time of a search tells nothing about a password.
+// Only its last part can have a line end.
+const std::string& LocalClients::key_of(const Caller& caller) {
+  fmt::memory_buffer key;
+  fmt::format_to(fmt::appender(key), FMT_COMPILE("{:x}\n{}\n{}\n{}\n{}\n{}"),
+                 siphash(id_key_, as_bytes(caller.credentials)), caller.credentials,
+                 caller.listener, caller.address.substr(0, caller.address.rfind(':')),
+                 caller.purpose.value_or(""), caller.certificate_name);
+  return key_.assign(key.data(), key.size());
+}
+
+LocalClient* LocalClients::find(front::ConnectionIndex index) {
+  const auto found = all_.find(index.value());
+  return found == all_.end() ? nullptr : found->second.client.get();
+}
+
+void LocalClients::remove(front::ConnectionIndex index) {
+  const auto removed = all_.extract(index.value());
+  CHECK(!removed.mapped().client->has_requests());
+  if (removed.mapped().shared != shared_.end()) {
+    shared_.erase(removed.mapped().shared);
+  }
+  front_.release(index);
+}
+
+void LocalClients::flush(front::ConnectionIndex index, front::Turn& turn) {
+  set_now(turn.now);
+  if (LocalClient* client = find(index)) {
+    client->receive(front_, turn);
+  }
+}
+
+void LocalClients::resume(front::ConnectionIndex index) {
+  if (LocalClient* client = find(index)) {
+    client->wake();
+  }
+}
+
+void LocalClients::close(front::ConnectionIndex index, front::Turn& turn) {
+  flush(index, turn);
+  if (LocalClient* client = find(index)) {
+    client->lost();
+    remove(index);
+  }
+}
+
+void LocalClients::advance(front::Turn& turn) {
+  set_now(turn.now);
+  if (turn.now >= next_sweep_) {
+    std::ranges::for_each(all_, [](const auto& one) { one.second.client->sweep(); });
+    next_sweep_ = all_.empty() ? kNever : turn.now + Limits::kSweep;
+  }
+  context_.due.work_off([&](front::ConnectionIndex index) {
+    LocalClient* client = find(index);
+    if (client == nullptr) {
+      return;
+    }
+    client->send(front_, turn);
+    // A client that has disconnected is freed without waiting for the front.
+    if (!client->is_open()) {
+      if (front_.awaits_authentication(front_.at(index).id)) {
+        withdraw_(front_.at(index).id);
+      }
+      front_.lost(index, turn);
+      remove(index);
+    }
+  });
+}
+
+void LocalClients::poll(front::Turn& turn) {
+  if (context_.polled.empty()) {
+    return;
+  }
+  set_now(turn.now);
+  context_.polled.work_off([&](front::ConnectionIndex index) {
+    if (LocalClient* client = find(index)) {
+      client->poll(front_, turn);
+    }
+  });
+}
+
+}  // namespace godwit::gateway

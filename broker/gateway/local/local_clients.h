@@ -1,0 +1,85 @@
+// LocalClients owns the local clients of one I/O thread, gives them their turns, and lets requests
+// share a login.
+//
+// Requests may share a client if they have the same credentials, listener and host, whatever their
+// connection is: a load balancer sends the requests of several users over one connection.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <unordered_map>
+
+#include "base/encoding/siphash.h"
+#include "broker/gateway/local/local_client.h"
+
+namespace godwit::gateway {
+
+struct Caller {
+  std::uint16_t listener;
+  std::string_view address;
+  bool answered_early;
+  std::string_view certificate_name;
+  std::string_view credentials;             // Neither this text nor the next has a line end.
+  std::optional<std::string_view> purpose;  // Callers with the same one share a client.
+};
+
+class LocalClients {
+ public:
+  // This function drops the password check of a client that has gone.
+  using Withdraw = std::function<void(front::ConnectionId)>;
+  LocalClients(front::Front& front, const HashKey& id_key, Withdraw withdraw)
+      : context_{front.gateway_port()},
+        front_(front),
+        id_key_(id_key),
+        withdraw_(std::move(withdraw)) {}
+
+  // Gateways call these functions. `find_shared` returns null if the caller must log in.
+  [[nodiscard]] front::GatewayPort& port() const { return context_.port; }
+  [[nodiscard]] Instant now() const { return context_.now; }
+  [[nodiscard]] LocalClient* find_shared(const Caller& caller);
+  // Makes a client. Settings without a client id get a unique one.
+  using Make = std::function<std::unique_ptr<LocalClient>(LocalClient::Needs)>;
+  [[nodiscard]] Result<LocalClient*, mqtt::ReasonCode> log_in(const Caller& caller,
+                                                              client::ClientSettings settings,
+                                                              const Make& make);
+
+  // The I/O thread calls the others. These three take what the front has for a connection without a
+  // socket: its output, ResumeInput and CloseConnection. They ignore a client that has gone.
+  void flush(front::ConnectionIndex index, front::Turn& turn);
+  void resume(front::ConnectionIndex index);
+  void close(front::ConnectionIndex index, front::Turn& turn);
+  void set_now(Instant now) { context_.now = now; }
+  // Gives the front what the clients have to say, and handles deadlines.
+  void advance(front::Turn& turn);
+  [[nodiscard]] Instant next_deadline() const {
+    return context_.due.empty() ? next_sweep_ : Instant::min();
+  }
+  // Looks whether a retained read has ended or a socket has room. It is called before each flush.
+  void poll(front::Turn& turn);
+
+ private:
+  using Shared = std::map<std::string, front::ConnectionIndex, std::less<>>;
+  struct Entry {
+    std::unique_ptr<LocalClient> client;
+    Shared::iterator shared;  // It is the end if no further request finds the client.
+  };
+
+  [[nodiscard]] const std::string& key_of(const Caller& caller);
+  [[nodiscard]] LocalClient* find(front::ConnectionIndex index);
+  void remove(front::ConnectionIndex index);
+
+  LocalContext context_;
+  front::Front& front_;
+  const HashKey id_key_;
+  const Withdraw withdraw_;
+  std::unordered_map<std::uint32_t, Entry> all_;  // The key is the index in the front.
+  Shared shared_;
+  std::string key_;
+  std::uint64_t made_ = 0;
+  Instant next_sweep_ = kNever;
+};
+
+}  // namespace godwit::gateway
