@@ -67,7 +67,7 @@ Response version(const Operations& operations, const Request& /*request*/) {
 }
 
 Response cluster(const Operations& operations, const Request& /*request*/) {
-  return json(json_of(page_of(operations.cluster())));
+  return json(json_of(operations.cluster()));
 }
 
 Response index(const Operations& operations, const Request& request);

@@ -30,11 +30,11 @@ struct ClusterReplicas {
 };
 
 // Describes a node of the cluster as the local node knows it.
-struct ClusterNode {
+struct MemberFacts {
   std::uint64_t node = 0;  // Position among the nodes, from 1; cluster.members comes first.
   std::string address;
-  std::uint64_t id = 0;  // A node that replaces another one has a new id. 0 means none, or unknown.
-  std::string disk;      // Hexadecimal digits; empty if unknown.
+  std::optional<std::uint64_t> id;  // A node that replaces another one has a new id.
+  std::optional<std::string> disk;  // Hexadecimal digits.
   // The state is "up", "waits for its disk", "lacks space" (on that node's disk), "leaving" (the
   // node is about to stop), "unreachable" (other nodes reach it, the local node does not),
   // "waits for admission" (it has begun with an empty directory), "being removed" or "down".
@@ -43,7 +43,7 @@ struct ClusterNode {
   std::vector<std::uint64_t> reaches;  // Positions of the nodes that this node reaches.
   std::uint64_t clients = 0;
   std::uint64_t shards_led = 0;
-  std::string zone;
+  std::optional<std::string> zone;
   bool moves_clients = false;               // The node takes part in a rebalance, and has too many.
   std::optional<ClusterReplicas> replicas;  // Also empty for a node of an earlier version.
 };
@@ -63,12 +63,12 @@ struct ClusterOutage {
   std::uint64_t needed = 0;  // Any so many of them give each shard a majority.
 };
 
-struct Cluster {
-  std::vector<ClusterNode> nodes;  // Empty for a standalone node.
+struct ClusterFacts {
+  std::vector<MemberFacts> nodes;  // Empty for a standalone node.
   std::uint64_t version = 0;       // Rises with each change of the members or their replicas.
   std::uint32_t level = 0;         // The feature level; 0 if the node is no member of a cluster.
-  std::optional<ClusterWait> wait;
-  bool is_rebalancing = false;
+  bool rebalancing = false;
+  std::optional<ClusterWait> waits_for;
   std::optional<ClusterOutage> outage = {};
 };
 
@@ -79,7 +79,7 @@ class Operations {
   // is no longer ready once a shutdown begins.
   [[nodiscard]] virtual Readiness readiness() const = 0;
   [[nodiscard]] virtual Version version() const = 0;
-  [[nodiscard]] virtual Cluster cluster() const = 0;
+  [[nodiscard]] virtual ClusterFacts cluster() const = 0;
   // Returns all metric sheets of the process. They live as long as this port.
   [[nodiscard]] virtual const std::vector<const MetricSheet*>& sheets() const = 0;
 };

@@ -305,9 +305,9 @@ NodeOperations::Health Node::health() const {
           .moves_clients = steering_ != nullptr && steering_->moves_clients()};
 }
 
-admin::Cluster Node::cluster_page() const {
-  admin::Cluster page = shards_->cluster().snapshot()->page;
-  page.is_rebalancing = steering_ != nullptr && steering_->is_rebalancing();
+admin::ClusterFacts Node::cluster_page() const {
+  admin::ClusterFacts page = shards_->cluster().snapshot()->page;
+  page.rebalancing = steering_ != nullptr && steering_->is_rebalancing();
   return page;
 }
 

@@ -80,7 +80,7 @@ class Node {
   // Returns the mailboxes of the I/O threads, by thread index.
   [[nodiscard]] std::vector<net::IoMailbox*> mailboxes() const;
   [[nodiscard]] std::vector<net::IoReceiver> receivers() const;
-  [[nodiscard]] admin::Cluster cluster_page() const;
+  [[nodiscard]] admin::ClusterFacts cluster_page() const;
   [[nodiscard]] std::vector<const MetricSheet*> sheets() const;
   [[nodiscard]] NodeOperations::Health health() const;
   // Does what a node of a cluster has to do ten times a second.

@@ -42,6 +42,7 @@ template <class T>
 template <class T>
 void fill(T& value, const Json& json) {
   if constexpr (HasFields<T>) {
+    static_cast<void>(json.get_ref<const Json::object_t&>());
     Fields<T>::each(value, [&](const char* name, auto& one) {
       if (const auto found = json.find(name); found != json.end()) {
         fill(one, *found);
@@ -55,6 +56,9 @@ void fill(T& value, const Json& json) {
     for (const Json& one : json.get_ref<const Json::array_t&>()) {
       fill(value.emplace_back(), one);
     }
+  } else if constexpr (std::is_unsigned_v<T> && !std::is_same_v<T, bool>) {
+    // The library would convert a negative or fractional number without a check.
+    value = static_cast<T>(json.get_ref<const Json::number_unsigned_t&>());
   } else {
     value = json.get<T>();
   }
@@ -63,7 +67,7 @@ void fill(T& value, const Json& json) {
 template <class T>
 [[nodiscard]] std::optional<T> parse_as(std::string_view text) {
   const std::optional<Json> json = parse_json(text);
-  if (!json || !json->is_object()) {
+  if (!json) {
     return std::nullopt;
   }
   try {

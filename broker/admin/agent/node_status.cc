@@ -81,7 +81,7 @@ std::vector<AlarmFacts> NodeStatus::alarms() const {
       all.push_back({alarm.name, {}, alarm.detail});
     }
   }
-  if (const auto wait = host_.operations().cluster().wait) {
+  if (const auto wait = host_.operations().cluster().waits_for) {
     all.push_back({"cluster_waits", {}, wait->detail});
   }
   const std::uint64_t expiry = host_.metric("godwit_tls_certificate_expiry_timestamp_seconds");

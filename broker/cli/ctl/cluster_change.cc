@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <cstdio>
 #include <functional>
-#include <nlohmann/json.hpp>
 #include <numeric>
 #include <optional>
 #include <thread>
@@ -14,6 +13,7 @@
 
 #include "base/os/clocks.h"
 #include "base/os/exit_code.h"
+#include "broker/admin/cluster_page.h"
 #include "broker/cli/common/running_node.h"
 #include "broker/cli/common/table_text.h"
 #include "broker/config/print/report.h"
@@ -23,8 +23,6 @@
 namespace godwit::cli {
 
 namespace {
-
-using ClusterPage = nlohmann::json;
 
 constexpr Duration kPollInterval = std::chrono::milliseconds(200);
 
@@ -37,15 +35,14 @@ struct Progress {
 // Shows each new line of `step`, which reads the page /cluster, and returns its exit code. The
 // result is empty if the node no longer answers.
 std::optional<int> follow(const RunningNode& node,
-                          const std::function<Progress(const ClusterPage&)>& step) {
+                          const std::function<Progress(const admin::ClusterFacts&)>& step) {
   for (std::string shown;; std::this_thread::sleep_for(kPollInterval)) {
     const auto response = node.fetch_patiently({"GET", "/cluster"});
-    Progress progress;
-    try {
-      progress = step(ClusterPage::parse(response.value_or("")));
-    } catch (const ClusterPage::exception&) {
+    const auto page = admin::parse_as<admin::ClusterFacts>(response.value_or(""));
+    if (!page || page->nodes.empty()) {
       return std::nullopt;
     }
+    const Progress progress = step(*page);
     if (progress.exit_code.value_or(os::kExitOk) != os::kExitOk) {
       return complain(progress.line);
     }
@@ -76,11 +73,11 @@ struct RemovalWatch {
 
   // The meta leader does not say why it passes a request over. The node knows by now what has come
   // in between, such as another removal, and refuses a second request with that reason.
-  Progress after_vain_request(const ClusterPage& page) {
-    if (page.at("version") != version && !std::exchange(has_asked_again, true)) {
+  Progress after_vain_request(const admin::ClusterFacts& page) {
+    if (page.version != version && !std::exchange(has_asked_again, true)) {
       return ask();
     }
-    return {page.at("version") == version
+    return {page.version == version
                 ? "nothing was removed: no majority of the cluster has taken the request. `godwit "
                   "cluster status` says what is missing."
                 : "nothing was removed: other changes of the cluster came in between. Try again "
@@ -88,49 +85,46 @@ struct RemovalWatch {
             os::kExitFailure};
   }
 
-  Progress step(const ClusterPage& page, Instant now) {
-    version = version.is_null() ? page.at("version") : version;
-    const ClusterPage& nodes = page.at("nodes");
-    const auto node = std::find_if(nodes.begin(), nodes.end(), [&](const ClusterPage& one) {
-      return one.at("address") == address;
-    });
-    id = id.is_null() && node != nodes.end() ? node->at("id") : id;
-    if (node == nodes.end() || node->at("id") != id) {
+  Progress step(const admin::ClusterFacts& page, Instant now) {
+    version = version.value_or(page.version);
+    const auto node = std::ranges::find(page.nodes, address, &admin::MemberFacts::address);
+    id = !id && node != page.nodes.end() ? node->id : id;
+    if (node == page.nodes.end() || node->id != id) {
       return {address + " is removed.", os::kExitOk};
     }
-    has_begun = node->at("state") == "being removed";
+    has_begun = node->state == "being removed";
     if (!has_begun) {
       return now < begins_by ? Progress() : after_vain_request(page);
     }
-    const ClusterPage& wait = page.at("waits_for");
-    return {wait.is_null() ? address + " gives up its votes and its clients."
-                           : "The removal waits: " + wait.at("detail").get<std::string>()};
+    const auto& wait = page.waits_for;
+    return {!wait ? address + " gives up its votes and its clients."
+                  : "The removal waits: " + wait->detail};
   }
 
   const RunningNode& asked;
   std::string address;  // It is the operator's word until the node has answered.
   bool to_one = false;
   Instant begins_by = {};
-  ClusterPage version = {};  // The first page had this one.
-  ClusterPage id = {};       // An empty node may take the address at once, under another id.
+  std::optional<std::uint64_t> version = {};  // The first page had this one.
+  std::optional<std::uint64_t> id =
+      {};  // An empty node may take the address at once, under another id.
   bool has_asked_again = false;
   bool has_begun = false;
 };
 
 // A RebalanceWatch reads from the pages of a node what a rebalance achieves.
 struct RebalanceWatch {
-  Progress step(const ClusterPage& page, Instant now) {
+  Progress step(const admin::ClusterFacts& page, Instant now) {
     std::vector<std::uint64_t> clients;
-    for (const ClusterPage& node : page.at("nodes")) {
-      const ClusterPage& replicas = node.at("replicas");
-      if (node.at("state") == "up" && !replicas.is_null() && replicas.at("copying") == 0) {
-        clients.push_back(node.at("clients").get<std::uint64_t>());
+    for (const admin::MemberFacts& node : page.nodes) {
+      if (node.state == "up" && node.replicas && node.replicas->copying == 0) {
+        clients.push_back(node.clients);
       }
-      moved_at = node.at("moves_clients") == true ? now : moved_at;
+      moved_at = node.moves_clients ? now : moved_at;
     }
     before = before.empty() ? clients : before;
     const std::string counts = fmt::format("Connections: {}", fmt::join(clients, ", "));
-    if (page.at("rebalancing") == true) {
+    if (page.rebalancing) {
       return {counts};
     }
     if (!clients.empty() &&
@@ -195,8 +189,9 @@ int run_command(const ClusterRemoveCommand& command) {
   if (const Progress asked = watch.ask(); asked.exit_code) {
     return complain(asked.line);
   }
-  const auto exit_code = follow(
-      *node, [&](const ClusterPage& page) { return watch.step(page, os::BootClock().now()); });
+  const auto exit_code = follow(*node, [&](const admin::ClusterFacts& page) {
+    return watch.step(page, os::BootClock().now());
+  });
   if (exit_code) {
     return *exit_code;
   }
@@ -223,8 +218,9 @@ int run_command(const ClusterRebalanceCommand& command) {
     return os::kExitOk;
   }
   RebalanceWatch watch{os::BootClock().now()};
-  const auto exit_code = follow(
-      *node, [&](const ClusterPage& page) { return watch.step(page, os::BootClock().now()); });
+  const auto exit_code = follow(*node, [&](const admin::ClusterFacts& page) {
+    return watch.step(page, os::BootClock().now());
+  });
   return exit_code ? *exit_code : complain("this node has ended. The others go on without it.");
 }
 

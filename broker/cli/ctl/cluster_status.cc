@@ -4,14 +4,12 @@
 
 #include <algorithm>
 #include <cstdio>
-#include <initializer_list>
-#include <nlohmann/json.hpp>
 #include <optional>
 #include <vector>
 
 #include "base/os/clocks.h"
 #include "base/os/exit_code.h"
-#include "broker/admin/operations.h"
+#include "broker/admin/cluster_page.h"
 #include "broker/cli/common/running_node.h"
 #include "broker/cli/common/table_text.h"
 #include "broker/config/print/report.h"
@@ -20,8 +18,6 @@
 namespace godwit::cli {
 
 namespace {
-
-using Page = nlohmann::json;
 
 constexpr Duration kStatusDeadline = std::chrono::seconds(10);
 constexpr std::size_t kDiskDigits = 8;
@@ -32,84 +28,38 @@ std::string visible(std::string text) {
   return text;
 }
 
-// The library would convert a negative or fractional number without a check.
-std::uint64_t count_in(const Page& value) { return value.get_ref<const std::uint64_t&>(); }
-
-// Returns "-" for a field that is null, or that the node's version does not have.
-std::string cell(const Page& object, const char* name) {
-  const auto field = object.find(name);
-  if (field == object.end() || field->is_null()) {
-    return "-";
-  }
-  return field->is_string() ? visible(field->get<std::string>()) : std::to_string(count_in(*field));
+std::uint64_t groups_of(const admin::MemberFacts& node) {
+  const admin::ClusterReplicas replicas = node.replicas.value_or(admin::ClusterReplicas());
+  return replicas.voting + replicas.following + replicas.copying + replicas.missing;
 }
 
-// Returns 0 if the page does not say.
-std::uint64_t replicas_in(const Page& node, std::initializer_list<const char*> conditions) {
-  const Page replicas = node.value("replicas", Page());
-  std::uint64_t sum = 0;
-  for (const char* condition : conditions) {
-    sum += replicas.contains(condition) ? count_in(replicas.at(condition)) : 0;
-  }
-  return sum;
-}
-
-std::uint64_t groups_of(const Page& node) {
-  return replicas_in(node, {"voting", "following", "copying", "missing"});
-}
-
-std::string replicas_cell(const Page& node) {
-  return node.value("replicas", Page()).is_null()
-             ? "-"
-             : fmt::format("{} of {} vote", replicas_in(node, {"voting"}), groups_of(node));
-}
-
-std::string copy_line(const Page& node) {
-  const Page replicas = node.value("replicas", Page());
-  if (replicas.is_null() || replicas.at("copying") == 0) {
+std::string copy_line(const admin::MemberFacts& node) {
+  if (!node.replicas || node.replicas->copying == 0) {
     return {};
   }
-  std::vector<std::uint64_t> shards;
-  for (const Page& shard : replicas.at("receiving").get<std::vector<Page>>()) {
-    shards.push_back(count_in(shard));
-  }
-  const double mebibytes = replicas.at("copied_bytes").get<double>() / (1U << 20U);
+  const std::vector<std::uint64_t>& shards = node.replicas->receiving;
   return fmt::format(
-      "{} copies {} replicas. It has received {:.1f} MiB{}.\n", cell(node, "address"),
-      cell(replicas, "copying"), mebibytes,
+      "{} copies {} replicas. It has received {:.1f} MiB{}.\n", visible(node.address),
+      node.replicas->copying, static_cast<double>(node.replicas->copied_bytes) / (1U << 20U),
       shards.empty() ? "" : fmt::format("; shards on their way: {}", fmt::join(shards, ", ")));
 }
 
 // A node of 0.2.0 names no outage, but says how many shards each node leads.
-admin::ClusterOutage guess_outage(const Page& page) {
-  admin::ClusterOutage outage;
+std::optional<admin::ClusterOutage> guess_outage(const admin::ClusterFacts& page) {
+  std::vector<std::string> absent;
   std::uint64_t groups = 0;
   std::uint64_t led = 1;  // The page leaves the meta group out.
-  for (const Page& node : page.at("nodes")) {
+  for (const admin::MemberFacts& node : page.nodes) {
     groups = std::max(groups, groups_of(node));
-    led += count_in(node.value("shards_led", Page(0U)));
-    if (const std::string state = cell(node, "state");
-        state == "down" || state == "waits for admission") {
-      outage.absent.push_back(cell(node, "address"));
+    led += node.shards_led;
+    if (node.state == "down" || node.state == "waits for admission") {
+      absent.push_back(node.address);
     }
   }
-  if (outage.absent.size() > 1 && groups > led && cell(page, "version") != "0") {
-    outage.shards = groups - led;
-    outage.needed = outage.absent.size() - 1;
+  if (absent.size() < 2 || groups <= led || page.version == 0) {
+    return std::nullopt;
   }
-  return outage;
-}
-
-admin::ClusterOutage outage_in(const Page& page) {
-  if (!page.contains("outage")) {
-    return guess_outage(page);
-  }
-  const Page& outage = page.at("outage");
-  if (outage.is_null()) {
-    return {};
-  }
-  return {count_in(outage.at("shards")), outage.at("absent").get<std::vector<std::string>>(),
-          count_in(outage.at("needed"))};
+  return admin::ClusterOutage{groups - led, absent, absent.size() - 1};
 }
 
 std::string outage_lines(const admin::ClusterOutage& outage) {
@@ -127,73 +77,77 @@ std::string outage_lines(const admin::ClusterOutage& outage) {
 }
 
 // Says what to do, unless all is well.
-std::string advice_in(const Page& page) {
-  const admin::ClusterOutage outage = outage_in(page);
-  std::string lines = outage.shards > 0 ? outage_lines(outage) : "";
-  if (const Page wait = page.value("waits_for", Page()); !wait.is_null()) {
-    lines += fmt::format("The cluster waits: {}\n", cell(wait, "detail"));
+std::string advice_in(const admin::ClusterFacts& page) {
+  std::string lines = page.outage ? outage_lines(*page.outage) : "";
+  if (page.waits_for) {
+    lines += fmt::format("The cluster waits: {}\n", visible(page.waits_for->detail));
   }
   if (!lines.empty()) {
     return lines;
   }
-  for (const Page& node : page.at("nodes")) {
-    if (cell(node, "state") == "down") {
-      lines += cell(node, "address") +
+  for (const admin::MemberFacts& node : page.nodes) {
+    if (node.state == "down") {
+      lines += visible(node.address) +
                " is down. Start it; if its disk is lost, with an empty directory.\n";
     }
   }
   return lines;
 }
 
-int verdict_of(const Page& page) {
-  if (outage_in(page).shards > 0) {
+int verdict_of(const admin::ClusterFacts& page) {
+  if (page.outage) {
     return os::kExitOutage;
   }
-  const Page& nodes = page.at("nodes");
-  const bool are_well = std::all_of(nodes.begin(), nodes.end(), [](const Page& node) {
-    return cell(node, "state") == "up" && replicas_in(node, {"copying", "missing"}) == 0;
+  const bool are_well = std::ranges::all_of(page.nodes, [](const admin::MemberFacts& node) {
+    return node.state == "up" &&
+           (!node.replicas || node.replicas->copying + node.replicas->missing == 0);
   });
-  return are_well && page.value("waits_for", Page()).is_null() ? os::kExitOk : os::kExitDegraded;
+  return are_well && !page.waits_for ? os::kExitOk : os::kExitDegraded;
 }
 
-std::string status_table_of(const Page& page) {
-  const auto nodes = page.at("nodes").get<std::vector<Page>>();
-  if (nodes.empty()) {
+std::string status_table_of(const admin::ClusterFacts& page) {
+  if (page.nodes.empty()) {
     return "This node is alone: it has no cluster.members.\n";
   }
   std::vector<TableRow> rows{{"ADDRESS", "ID", "DISK", "STATE", "REPLICAS", "LEADS", "CLIENTS"}};
   const bool has_zones =
-      std::ranges::any_of(nodes, [](const Page& node) { return cell(node, "zone") != "-"; });
+      std::ranges::any_of(page.nodes, [](const auto& node) { return node.zone.has_value(); });
   if (has_zones) {
     rows.back().emplace_back("ZONE");
   }
   std::string notes;
-  for (const Page& node : nodes) {
-    rows.push_back({cell(node, "address"), cell(node, "id"),
-                    cell(node, "disk").substr(0, kDiskDigits), cell(node, "state"),
-                    replicas_cell(node), cell(node, "shards_led"), cell(node, "clients")});
+  for (const admin::MemberFacts& node : page.nodes) {
+    rows.push_back(
+        {visible(node.address), node.id ? std::to_string(*node.id) : "-",
+         visible(node.disk.value_or("-")).substr(0, kDiskDigits), visible(node.state),
+         node.replicas ? fmt::format("{} of {} vote", node.replicas->voting, groups_of(node)) : "-",
+         std::to_string(node.shards_led), std::to_string(node.clients)});
     if (has_zones) {
-      rows.back().push_back(cell(node, "zone"));
+      rows.back().push_back(visible(node.zone.value_or("-")));
     }
     notes += copy_line(node);
   }
-  if (page.value("rebalancing", Page()) == true) {
-    notes += "A rebalance moves clients.\n";
-  }
+  notes += page.rebalancing ? "A rebalance moves clients.\n" : "";
   notes += advice_in(page);
   return TableLayout().lines_of(rows) + (notes.empty() ? "" : "\n" + notes);
 }
 
 template <class Value>
-Result<Value> read_status_page(std::string_view page, Value (*read)(const Page&)) {
+Result<Value> read_status_page(std::string_view text, Value (*read)(const admin::ClusterFacts&)) {
+  using admin::Json;
   // The library copies and compares nested values by recursion.
   constexpr int kDepthMax = 8;
-  const auto is_shallow = [](int depth, Page::parse_event_t /*event*/, Page& /*value*/) {
+  const auto is_shallow = [](int depth, Json::parse_event_t /*event*/, Json& /*value*/) {
     return depth <= kDepthMax;
   };
   try {
-    return read(Page::parse(page, is_shallow));
-  } catch (const Page::exception&) {
+    const Json json = Json::parse(text, is_shallow);
+    admin::ClusterFacts page;
+    admin::fill(page, json);
+    static_cast<void>(json.at("nodes"));
+    page.outage = json.contains("outage") ? page.outage : guess_outage(page);
+    return read(page);
+  } catch (const Json::exception&) {
     return fail(Error{"its page /cluster is not that of a Godwit node"});
   }
 }

@@ -29,6 +29,11 @@ const char* state_of(const shard_server::Gossip& gossip, const shard_server::Gos
   return member.status.lacks_space ? "lacks space" : "up";
 }
 
+template <class Value>
+std::optional<Value> unless_empty(Value value) {
+  return value == Value() ? std::nullopt : std::optional(std::move(value));
+}
+
 admin::ClusterReplicas describe_replicas(const membership::Report& report) {
   using membership::Condition;
   admin::ClusterReplicas replicas{.copied_bytes = report.copied_bytes};
@@ -47,20 +52,20 @@ admin::ClusterReplicas describe_replicas(const membership::Report& report) {
 
 // Describes a process that is not the member at its address, or any process if this node has no
 // state.
-void describe_by_report(const membership::Peer& peer, admin::ClusterNode& one) {
+void describe_by_report(const membership::Peer& peer, admin::MemberFacts& one) {
   if (peer.contact != membership::Contact::kReports) {
     one.state = peer.contact == membership::Contact::kSilent ? "down" : "unreachable";
     return;
   }
-  one.id = peer.report.node.value();
+  one.id = unless_empty(peer.report.node.value());
   one.disk = to_hex(peer.report.disk);
   one.state = peer.report.is_applicant() ? "waits for admission" : "up";
-  one.zone = peer.report.zone;
+  one.zone = unless_empty(peer.report.zone);
   one.replicas = describe_replicas(peer.report);
 }
 
-void describe_member(const ClusterFacts& facts, const membership::Node& node, Instant now,
-                     admin::ClusterNode& one) {
+void describe_member(const ClusterKnowledge& facts, const membership::Node& node, Instant now,
+                     admin::MemberFacts& one) {
   const shard_server::Gossip::Member& member = facts.gossip.members().at(node.id);
   one.id = node.id.value();
   one.disk = to_hex(node.disk);
@@ -78,14 +83,14 @@ void describe_member(const ClusterFacts& facts, const membership::Node& node, In
   std::ranges::sort(one.reaches);
   one.moves_clients = member.status.rebalancing.moves_clients;
   if (const membership::Report* report = report_of(*facts.state, facts.peers, node)) {
-    one.zone = report->zone;
+    one.zone = unless_empty(report->zone);
     one.replicas = describe_replicas(*report);
   }
 }
 
 // Returns the members, or the seeds if this node has no state. Applicants follow them.
-std::vector<admin::ClusterNode> list_nodes(const ClusterFacts& facts) {
-  std::vector<admin::ClusterNode> nodes;
+std::vector<admin::MemberFacts> list_nodes(const ClusterKnowledge& facts) {
+  std::vector<admin::MemberFacts> nodes;
   std::uint64_t last = facts.seeds.size();
   for (std::size_t index = 0; facts.state && index < facts.state->nodes.size(); ++index) {
     const membership::Node& node = facts.state->nodes[index];
@@ -102,7 +107,7 @@ std::vector<admin::ClusterNode> list_nodes(const ClusterFacts& facts) {
       nodes.push_back({.node = is_seed ? index + 1 : ++last, .address = address});
     }
   }
-  std::ranges::sort(nodes, {}, &admin::ClusterNode::node);
+  std::ranges::sort(nodes, {}, &admin::MemberFacts::node);
   return nodes;
 }
 
@@ -125,7 +130,7 @@ std::vector<ShardVotes> votes_of_shards(shard_server::ShardServer& server) {
 }
 
 // Returns the addresses of the voters that are down, or run without their replica of the shard.
-std::vector<std::string> absent_voters(const ClusterFacts& facts, ShardId shard,
+std::vector<std::string> absent_voters(const ClusterKnowledge& facts, ShardId shard,
                                        const std::vector<raft::Member>& voters, Instant now) {
   std::vector<std::string> absent;
   for (const raft::Member& voter : voters) {
@@ -143,7 +148,7 @@ std::vector<std::string> absent_voters(const ClusterFacts& facts, ShardId shard,
   return absent;
 }
 
-std::optional<admin::ClusterOutage> outage_of(const ClusterFacts& facts, Instant now) {
+std::optional<admin::ClusterOutage> outage_of(const ClusterKnowledge& facts, Instant now) {
   const auto is_member = [&](const raft::Member& one) {
     return facts.state->find(one.node) != nullptr;
   };
@@ -175,7 +180,7 @@ std::optional<admin::ClusterOutage> outage_of(const ClusterFacts& facts, Instant
       all_absent.empty() ? 0 : all_absent.size() - static_cast<std::size_t>(dispensable)};
 }
 
-std::vector<records::NodeStatus> serving_nodes(const ClusterFacts& facts) {
+std::vector<records::NodeStatus> serving_nodes(const ClusterKnowledge& facts) {
   std::vector<records::NodeStatus> serving;
   for (std::size_t index = 0; facts.state && index < facts.state->nodes.size(); ++index) {
     const membership::Node& node = facts.state->nodes[index];
@@ -201,12 +206,12 @@ void note_progress(shard_server::ShardServer& shard_server, Instant now,
 
 }  // namespace
 
-admin::Cluster describe_cluster(const ClusterFacts& facts, Instant now) {
-  admin::Cluster page{.nodes = list_nodes(facts),
-                      .version = facts.state ? facts.state->version : 0,
-                      .level = facts.state ? facts.state->level() : 0,
-                      .outage = outage_of(facts, now)};
-  for (admin::ClusterNode& one : page.nodes) {
+admin::ClusterFacts describe_cluster(const ClusterKnowledge& facts, Instant now) {
+  admin::ClusterFacts page{.nodes = list_nodes(facts),
+                           .version = facts.state ? facts.state->version : 0,
+                           .level = facts.state ? facts.state->level() : 0,
+                           .outage = outage_of(facts, now)};
+  for (admin::MemberFacts& one : page.nodes) {
     const membership::Peer& peer = peer_at(facts.peers, one.address);
     if (!facts.state ||
         (peer.contact == membership::Contact::kReports && peer.report.is_applicant())) {
@@ -216,8 +221,8 @@ admin::Cluster describe_cluster(const ClusterFacts& facts, Instant now) {
     }
   }
   if (const auto& wait = facts.wait) {
-    page.wait = {std::string(name_of(wait->obstacle)), wait->address,
-                 describe(wait->obstacle, wait->address)};
+    page.waits_for = {std::string(name_of(wait->obstacle)), wait->address,
+                      describe(wait->obstacle, wait->address)};
   }
   return page;
 }
@@ -237,8 +242,9 @@ std::optional<membership::Report> ClusterView::exchange(shard_server::ShardServe
   const membership::Membership& own = members.membership();
   auto snapshot = std::make_shared<Snapshot>(
       Snapshot{.self = own.record().node, .state = own.record().state, .peers = own.peers()});
-  const ClusterFacts facts{own.self().shape.seeds, snapshot->state, snapshot->peers,
-                           shard_server.gossip(),  members.wait(),  votes_of_shards(shard_server)};
+  const ClusterKnowledge facts{own.self().shape.seeds, snapshot->state,
+                               snapshot->peers,        shard_server.gossip(),
+                               members.wait(),         votes_of_shards(shard_server)};
   snapshot->page = describe_cluster(facts, now);
   snapshot->serving = serving_nodes(facts);
   note_progress(shard_server, now, *snapshot);

@@ -23,8 +23,8 @@ struct ShardVotes {
   bool is_led = false;
 };
 
-// ClusterFacts holds this node's view of the cluster. The references last for one call.
-struct ClusterFacts {
+// ClusterKnowledge holds this node's view of the cluster. The references last for one call.
+struct ClusterKnowledge {
   const std::vector<membership::Address>& seeds;
   const std::optional<membership::State>& state;  // An applicant has none.
   const membership::Peers& peers;
@@ -34,13 +34,13 @@ struct ClusterFacts {
 };
 
 // Returns the content of /cluster.
-[[nodiscard]] admin::Cluster describe_cluster(const ClusterFacts& facts, Instant now);
+[[nodiscard]] admin::ClusterFacts describe_cluster(const ClusterKnowledge& facts, Instant now);
 
 class ClusterView {
  public:
   // A Snapshot is what the shard server knew at the last exchange.
   struct Snapshot {
-    admin::Cluster page;
+    admin::ClusterFacts page;
     NodeId self;
     std::optional<membership::State> state;  // An applicant has none.
     membership::Peers peers;

@@ -27,7 +27,7 @@ class NodeOperations final : public admin::Operations {
     bool moves_clients = false;
   };
   using HealthNow = std::function<Health()>;
-  using Cluster = std::function<admin::Cluster()>;
+  using Cluster = std::function<admin::ClusterFacts()>;
   // The sheets must outlive this object.
   NodeOperations(std::vector<const MetricSheet*> sheets, HealthNow health, Cluster cluster)
       : sheets_(std::move(sheets)), health_(std::move(health)), cluster_(std::move(cluster)) {}
@@ -36,7 +36,7 @@ class NodeOperations final : public admin::Operations {
 
   [[nodiscard]] admin::Readiness readiness() const override;
   [[nodiscard]] admin::Version version() const override;
-  [[nodiscard]] admin::Cluster cluster() const override { return cluster_(); }
+  [[nodiscard]] admin::ClusterFacts cluster() const override { return cluster_(); }
   [[nodiscard]] const std::vector<const MetricSheet*>& sheets() const override { return sheets_; }
 
  private:

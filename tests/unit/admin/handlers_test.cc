@@ -12,11 +12,11 @@ class FakeOperations final : public Operations {
  public:
   [[nodiscard]] Readiness readiness() const override { return state; }
   [[nodiscard]] Version version() const override { return {"0.1.0", "abc\"def", "release"}; }
-  [[nodiscard]] Cluster cluster() const override { return page; }
+  [[nodiscard]] ClusterFacts cluster() const override { return page; }
   [[nodiscard]] const std::vector<const MetricSheet*>& sheets() const override { return all; }
 
   Readiness state = Readiness::kReady;
-  Cluster page;
+  ClusterFacts page;
   std::vector<const MetricSheet*> all;
 };
 
@@ -97,7 +97,7 @@ TEST_F(HandlersTest, cluster_shows_ids_disks_copies_and_what_it_waits_for) {
   operations_.page = {
       .nodes = {{.node = 3, .address = "c:1", .id = 4, .disk = "ab", .replicas = replicas}},
       .version = 2,
-      .wait = {{.reason = "silent", .address = "b:1", .detail = "Start it."}}};
+      .waits_for = {{.reason = "silent", .address = "b:1", .detail = "Start it."}}};
   EXPECT_EQ(get("/cluster").body,
             R"({"nodes":[{"node":3,"address":"c:1","id":4,"disk":"ab","state":"","reaches":[],)"
             R"("clients":0,"shards_led":0,"zone":null,"moves_clients":false,)"

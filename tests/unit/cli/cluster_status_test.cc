@@ -47,7 +47,7 @@ TEST(ClusterTable, says_that_a_node_is_alone) {
 
 TEST(ClusterTable, passes_no_control_character_to_the_terminal) {
   const std::string table = cluster_table(R"({"nodes": [
-      {"address": "a\u001b[2J\n", "id": "\r", "disk": "\u009b1m", "state": "\u007f\u0000{}",
+      {"address": "a\u001b[2J\n", "zone": "\r", "disk": "\u009b1m", "state": "\u007f\u0000{}",
        "replicas": {"voting": 0, "copying": 1, "missing": 0, "receiving": [], "copied_bytes": 0}}],
       "waits_for": {"detail": "\u001b]0;title\u0007"}})")
                                 .value();

@@ -30,10 +30,10 @@ class ClusterViewTest : public testing::Test {
                   .shards_led = 21},
                  now);
   }
-  [[nodiscard]] admin::Cluster page() const {
+  [[nodiscard]] admin::ClusterFacts page() const {
     return describe_cluster({shape_.seeds, state_, peers_, gossip_, wait_}, kLater);
   }
-  [[nodiscard]] admin::ClusterNode third() const { return page().nodes.at(2); }
+  [[nodiscard]] admin::MemberFacts third() const { return page().nodes.at(2); }
   static membership::DiskId disk_of(int node) { return {static_cast<std::byte>(node)}; }
   // The process at the third place reports as this node, or as an applicant if `node` is 0.
   void report_as(int node, std::vector<Condition> replicas) {
@@ -105,13 +105,13 @@ TEST_F(ClusterViewTest, numbers_nodes_by_their_places_whatever_their_ids) {
 }
 
 TEST_F(ClusterViewTest, shows_an_applicant_in_place_of_the_lost_node_and_what_it_waits_for) {
-  EXPECT_FALSE(page().wait);
+  EXPECT_FALSE(page().waits_for);
   report_as(0, {Condition::kMissing});
   wait_ = {membership::Obstacle::kSilent, "b:1"};
   EXPECT_EQ(third().state, "waits for admission");
-  EXPECT_EQ(third().id, 0U);
-  EXPECT_TRUE(third().disk.starts_with("09"));
-  const admin::ClusterWait wait = page().wait.value();
+  EXPECT_EQ(third().id, std::nullopt);
+  EXPECT_TRUE(third().disk.value().starts_with("09"));
+  const admin::ClusterWait wait = page().waits_for.value();
   EXPECT_EQ(wait.reason, "silent");
   EXPECT_EQ(wait.address, "b:1");
   EXPECT_TRUE(wait.detail.starts_with("b:1 does not answer."));

@@ -126,8 +126,7 @@ Outcome<Page<NodeLogLevel>> log_levels(const Call& call) {
 
 Outcome<ClusterFacts> show_cluster(const Call& call) {
   ClusterFacts page;
-  return after(call.visits().service([&] { page = page_of(call.host().operations().cluster()); }),
-               page);
+  return after(call.visits().service([&] { page = call.host().operations().cluster(); }), page);
 }
 
 Outcome<Page<ShardFacts>> list_shards(const Call& call) {
