@@ -21,8 +21,8 @@ add_room(cli
   HEADERS command_line.h
           backup/backup.h backup/offline_store.h backup/recover.h
           bench/bench.h bench/fleet.h bench/latencies.h bench/ledger.h bench/report.h
-          common/ask_password.h common/running_node.h common/source_flags.h common/subcommand.h
-          common/table_text.h
+          common/ask_password.h common/flags.h common/running_node.h common/source_flags.h
+          common/subcommand.h common/table_text.h
           config/config.h
           ctl/cluster_change.h ctl/cluster_status.h ctl/console.h ctl/ctl.h ctl/live_views.h
           import/access.h import/acl.h import/conf.h import/import.h import/listeners.h

@@ -1,8 +1,5 @@
 #include "broker/cli/command_line.h"
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <array>
 #include <deque>
 #include <sstream>
@@ -15,6 +12,7 @@
 #include "broker/cli/backup/backup.h"
 #include "broker/cli/backup/recover.h"
 #include "broker/cli/bench/bench.h"
+#include "broker/cli/common/flags.h"
 #include "broker/cli/config/config.h"
 #include "broker/cli/ctl/cluster_change.h"
 #include "broker/cli/ctl/ctl.h"

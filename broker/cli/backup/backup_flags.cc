@@ -1,11 +1,8 @@
 // `godwit backup` and `godwit restore`.
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
-
 #include "base/os/exit_code.h"
 #include "broker/cli/backup/backup.h"
+#include "broker/cli/common/flags.h"
 
 namespace godwit::cli {
 namespace {
@@ -65,10 +62,10 @@ class BackupSubcommand final : public Subcommand {
   std::string to_verify_;
 };
 
-class RestoreSubcommand final : public Subcommand {
+class RestoreSubcommand final : public PlainSubcommand<RestoreCommand> {
  public:
   explicit RestoreSubcommand(CLI::App& root)
-      : app_(*root.add_subcommand("restore", "Make the store of a node from a backup")) {
+      : PlainSubcommand(root.add_subcommand("restore", "Make the store of a node from a backup")) {
     app_.footer(kRestoreFooter);
     app_.add_option("file", command_.file, "The backup; - for standard input")
         ->type_name("FILE")
@@ -80,14 +77,6 @@ class RestoreSubcommand final : public Subcommand {
                     "Write the files `passwords` and `rules` into this folder")
         ->type_name("FOLDER");
   }
-
-  [[nodiscard]] std::optional<Command> chosen() const override {
-    return app_.parsed() ? std::optional<Command>(command_) : std::nullopt;
-  }
-
- private:
-  CLI::App& app_;
-  RestoreCommand command_;
 };
 
 }  // namespace

@@ -1,10 +1,7 @@
 // `godwit recover`.
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
-
 #include "broker/cli/backup/recover.h"
+#include "broker/cli/common/flags.h"
 
 namespace godwit::cli {
 namespace {
@@ -15,10 +12,11 @@ constexpr const char* kRecoverFooter =
     "Exit codes: 0 the node starts now, 2 it does not, or the command line is wrong, 3 the disk "
     "failed.";
 
-class Recover final : public Subcommand {
+class Recover final : public PlainSubcommand<RecoverCommand> {
  public:
   explicit Recover(CLI::App& root)
-      : app_(*root.add_subcommand("recover", "Show what a damaged store has, and go on with it")) {
+      : PlainSubcommand(
+            root.add_subcommand("recover", "Show what a damaged store has, and go on with it")) {
     app_.footer(kRecoverFooter);
     app_.add_option("--directory", command_.directory, "The store: storage.directory")
         ->type_name("FOLDER")
@@ -26,17 +24,6 @@ class Recover final : public Subcommand {
     app_.add_flag("--accept-loss", command_.accept_loss,
                   "Give up what is missing, so that the node starts with what is there");
   }
-
-  [[nodiscard]] std::optional<Command> chosen() const override {
-    if (!app_.parsed()) {
-      return std::nullopt;
-    }
-    return command_;
-  }
-
- private:
-  CLI::App& app_;
-  RecoverCommand command_;
 };
 
 }  // namespace

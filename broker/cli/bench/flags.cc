@@ -1,12 +1,10 @@
 // `godwit bench`.
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <algorithm>
 
 #include "base/os/exit_code.h"
 #include "broker/cli/bench/bench.h"
+#include "broker/cli/common/flags.h"
 #include "broker/cli/pub_sub/connection_flags.h"
 
 namespace godwit::cli {

@@ -2,11 +2,9 @@
 
 #include <fmt/format.h>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <algorithm>
 
+#include "broker/cli/common/flags.h"
 #include "broker/config/sources/profile.h"
 
 namespace godwit::cli {

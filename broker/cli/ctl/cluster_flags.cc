@@ -1,10 +1,7 @@
 // `godwit cluster` and its subcommands.
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
-
 #include "broker/admin/control.h"
+#include "broker/cli/common/flags.h"
 #include "broker/cli/ctl/cluster_change.h"
 #include "broker/cli/ctl/cluster_status.h"
 

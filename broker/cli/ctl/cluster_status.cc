@@ -175,9 +175,7 @@ int run_command(const ClusterStatusCommand& command) {
                page ? command.address + ": " : "", table.error().text);
     return os::kExitFailure;
   }
-  const std::string& text = command.json ? *page : *table;
-  const bool is_written = std::fwrite(text.data(), 1, text.size(), stdout) == text.size();
-  if (!is_written || std::fflush(stdout) != 0) {
+  if (print_text(command.json ? *page : *table) != os::kExitOk) {
     return os::kExitFailure;
   }
   if (!command.check) {

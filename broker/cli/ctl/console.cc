@@ -11,8 +11,7 @@
 namespace godwit::cli {
 
 bool Console::print(std::string_view text) {
-  const bool is_written =
-      std::fwrite(text.data(), 1, text.size(), stdout) == text.size() && std::fflush(stdout) == 0;
+  const bool is_written = print_text(std::string(text)) == os::kExitOk;
   exit_code_ = is_written ? exit_code_ : os::kExitFailure;
   return is_written;
 }

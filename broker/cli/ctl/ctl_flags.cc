@@ -1,14 +1,12 @@
 // `godwit ctl`. Its subcommands are made from the routes of the administration.
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <algorithm>
 #include <array>
 #include <deque>
 #include <utility>
 
 #include "base/encoding/split.h"
+#include "broker/cli/common/flags.h"
 #include "broker/cli/ctl/cluster_change.h"
 #include "broker/cli/ctl/ctl.h"
 

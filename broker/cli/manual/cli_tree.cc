@@ -1,11 +1,10 @@
 #include "broker/cli/manual/cli_tree.h"
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <algorithm>
 #include <cstddef>
 #include <string_view>
+
+#include "broker/cli/common/flags.h"
 
 namespace godwit::cli {
 namespace {

@@ -2,11 +2,8 @@
 
 #include <fmt/format.h>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
-
 #include "base/os/version.h"
+#include "broker/cli/common/flags.h"
 #include "broker/cli/manual/cli_tree.h"
 #include "broker/cli/manual/completion.h"
 #include "broker/cli/manual/man_page.h"
@@ -67,21 +64,13 @@ class ManPage final : public Subcommand {
   CLI::App& app_;
 };
 
-class Version final : public Subcommand {
+class Version final : public PlainSubcommand<PrintCommand> {
  public:
-  explicit Version(CLI::App& root) : app_(*root.add_subcommand("version", "Print the version")) {
+  explicit Version(CLI::App& root)
+      : PlainSubcommand(root.add_subcommand("version", "Print the version")) {
     app_.footer("Exit codes: 0 done, 1 the output could not be written.");
+    command_ = version_command();
   }
-
-  [[nodiscard]] std::optional<Command> chosen() const override {
-    if (!app_.parsed()) {
-      return std::nullopt;
-    }
-    return version_command();
-  }
-
- private:
-  CLI::App& app_;
 };
 
 }  // namespace

@@ -3,9 +3,6 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <limits>
 #include <utility>
 
@@ -14,6 +11,7 @@
 #include "broker/access/crypto/kernel_random.h"
 #include "broker/access/passwords/password_limits.h"
 #include "broker/access/secret_bytes.h"
+#include "broker/cli/common/flags.h"
 #include "broker/cli/pub_sub/url.h"
 #include "broker/client/send_window.h"
 

@@ -2,13 +2,11 @@
 
 #include <fmt/format.h>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <array>
 #include <utility>
 
 #include "base/os/exit_code.h"
+#include "broker/cli/common/flags.h"
 #include "broker/cli/pub_sub/connection_flags.h"
 #include "broker/cli/pub_sub/properties.h"
 #include "broker/cli/pub_sub/pub_sub.h"

@@ -1,9 +1,6 @@
 // `godwit serve`.
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
-
+#include "broker/cli/common/flags.h"
 #include "broker/cli/common/source_flags.h"
 #include "broker/cli/serve/serve.h"
 

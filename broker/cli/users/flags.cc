@@ -1,9 +1,6 @@
 // `godwit passwd` and `godwit token`.
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
-
+#include "broker/cli/common/flags.h"
 #include "broker/cli/users/passwd.h"
 #include "broker/cli/users/token.h"
 
@@ -16,10 +13,10 @@ constexpr const char* kPasswdFooter =
     "Exit codes: 0 done, 1 the token could not be printed, 2 the command line, the password or the "
     "file is wrong.";
 
-class Passwd final : public Subcommand {
+class Passwd final : public PlainSubcommand<PasswdCommand> {
  public:
   explicit Passwd(CLI::App& root)
-      : app_(*root.add_subcommand("passwd", "Set or remove a user of a password file")) {
+      : PlainSubcommand(root.add_subcommand("passwd", "Set or remove a user of a password file")) {
     app_.footer(kPasswdFooter);
     app_.add_option("FILE", command_.file, "The password file; made if need be")->required();
     app_.add_option("USER", command_.user_name, "The user name")->required();
@@ -38,17 +35,6 @@ class Passwd final : public Subcommand {
                   "Set a random password, and print the bearer token for HTTP clients")
         ->excludes("--stdin", "--delete");
   }
-
-  [[nodiscard]] std::optional<Command> chosen() const override {
-    if (!app_.parsed()) {
-      return std::nullopt;
-    }
-    return command_;
-  }
-
- private:
-  CLI::App& app_;
-  PasswdCommand command_;
 };
 
 constexpr const char* kTokenFooter =
@@ -60,10 +46,11 @@ constexpr const char* kTokenFooter =
     "Exit codes: 0 done, 1 the token could not be printed, 2 the command line or the file is "
     "wrong.";
 
-class TokenSubcommand final : public Subcommand {
+class TokenSubcommand final : public PlainSubcommand<TokenCommand> {
  public:
   explicit TokenSubcommand(CLI::App& root)
-      : app_(*root.add_subcommand("token", "Make or remove a token for the administration")) {
+      : PlainSubcommand(
+            root.add_subcommand("token", "Make or remove a token for the administration")) {
     app_.footer(kTokenFooter);
     app_.add_option("FILE", command_.file, "The tokens file; made if need be")->required();
     app_.add_option("NAME", command_.name, "Who uses the token; the audit lines say it")
@@ -74,14 +61,6 @@ class TokenSubcommand final : public Subcommand {
                             ->capture_default_str();
     app_.add_flag("--delete", command_.erase, "Remove the token")->excludes(role);
   }
-
-  [[nodiscard]] std::optional<Command> chosen() const override {
-    return app_.parsed() ? std::optional<Command>(command_) : std::nullopt;
-  }
-
- private:
-  CLI::App& app_;
-  TokenCommand command_;
 };
 
 }  // namespace
