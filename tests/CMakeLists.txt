@@ -7,7 +7,7 @@ if(NOT GTest_FOUND)
 endif()
 
 # In this order: later ones may use what earlier ones define.
-foreach(folder testkit conformance model scenarios sim session_sim server_sim member_sim scale_sim node_sim cluster_sim storm_sim bench faults checker)
+foreach(folder testkit conformance model scenarios sim bench faults checker)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt")
     add_subdirectory(${folder})
   endif()

@@ -1,5 +1,5 @@
 // These are the planted bugs of this room (base/mutant.h). The session simulator
-// (tests/session_sim) finds each of them; `./dev mutants` prints the seed that finds it.
+// (tests/sim/session) finds each of them; `./dev mutants` prints the seed that finds it.
 #pragma once
 
 #include <cstdint>

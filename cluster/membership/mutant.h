@@ -1,4 +1,4 @@
-// The planted bugs of this room (base/mutant.h). tests/member_sim finds them.
+// The planted bugs of this room (base/mutant.h). tests/sim/member finds them.
 #pragma once
 
 #include <cstdint>

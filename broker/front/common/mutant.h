@@ -1,5 +1,5 @@
 // These are the planted bugs of this room (base/mutant.h). Unless noted otherwise, the node
-// simulator (tests/node_sim), which runs fronts through crashes, finds each of them.
+// simulator (tests/sim/node), which runs fronts through crashes, finds each of them.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +20,7 @@ enum class Mutant : std::uint32_t {
   kGivesLessThanPromised = 409,   // A shard's messages for clean sessions go out at QoS 0.
   kWillsMatchNobody = 410,        // A will is published without a lookup of its subscribers.
   kLiveHidesRetained = 411,       // A retained read skips topics that a shard may deliver.
-  // These bugs need several nodes. tests/cluster_sim finds each of them.
+  // These bugs need several nodes. tests/sim/cluster finds each of them.
   kAnswersTwice = 412,         // PUBREC and PUBCOMP go out for each reply of a shard.
   kTrustsOldRoutes = 413,      // Routes whose lease has expired are used to skip shards.
   kConfirmsBeforeKept = 414,   // A route is confirmed before retained messages are stored.
@@ -28,7 +28,7 @@ enum class Mutant : std::uint32_t {
   kForgetsGoodbye = 416,       // A will is published although its client sent DISCONNECT.
   kComesAgainElsewhere = 421,  // A client gets a delayed message that it had at another node.
   kDropsBeyondLimit = 426,     // A full node drops a retained message that another accepted.
-  // tests/storm_sim finds this bug.
+  // tests/sim/storm finds this bug.
   kAdmitsEverybody = 427,  // Every session is opened as soon as its client asks.
   // These bugs need several nodes too. tests/model finds them.
   kRetainedStaysElsewhere = 417,  // A removed retained message still goes to new subscribers.

@@ -21,7 +21,7 @@ enum class Mutant : std::uint32_t {
   kKeepsReplacedRoutes = 361,  // Fronts are not told the route changes of a snapshot.
   kAsksOnlyOnce = 362,         // Unanswered requests are not resent to the next leader.
   kKnowsUnreadRoutes = 363,    // A route counts as known before the fronts acknowledge it.
-  // These bugs need several nodes, and tests/cluster_sim finds them. RARE in tests/sim/mutants.py
+  // These bugs need several nodes, and tests/sim/cluster finds them. RARE in tests/sim/mutants.py
   // names the few that it hardly ever triggers.
   kLeaderImpatient = 365,        // A leader ends a lease after one second of silence.
   kNewLeaderHurries = 366,       // The next leader does not wait for leases of the last one.
@@ -50,7 +50,7 @@ enum class Mutant : std::uint32_t {
   kOverlooksRegistered = 393,  // A takeover leaves a registered client connected.
   kAdmitsTooEarly = 394,       // A new leader does not wait to learn the registered clients.
   kResumesLostSessions = 396,  // Suspended clients go on although their attachment has ended.
-  // tests/member_sim finds these bugs.
+  // tests/sim/member finds these bugs.
   kPlansOnOldState = 512,     // The meta leader proposes while an earlier entry is not applied.
   kReadyBeforeVoting = 513,   // A new replica counts as whole before it votes.
   kTrustsLostWrites = 514,    // Replicas take part although their store has lost synced writes.
@@ -58,7 +58,7 @@ enum class Mutant : std::uint32_t {
   kFrontsForget = 516,        // The fronts lose a shard's routes while its replica is renewed.
   kConvertsWithoutLog = 531,  // A store changes its mode without its unsaved entries.
   kDemotedLeaderStays = 532,  // A leader that is to lose its vote does not hand over.
-  // tests/storm_sim finds this bug.
+  // tests/sim/storm finds this bug.
   kIgnoresDelays = 395,  // A node counts as dead in spite of its delay note.
   // These bugs also need several nodes, and tests/model finds them.
   kCountsNodeRoutesOnce = 382,  // One unsubscribe at QoS 0 removes the whole node's route.

@@ -1,4 +1,4 @@
-// These tests cover the admission queue and its window without a front. tests/storm_sim covers both
+// These tests cover the admission queue and its window without a front. tests/sim/storm covers both
 // together with a front.
 #include "broker/front/connections/admission/admission.h"
 

@@ -1,4 +1,4 @@
-// These tests check the order in which a driver performs its cores' work. tests/sim covers the
+// These tests check the order in which a driver performs its cores' work. tests/sim/raft covers the
 // rest.
 #include "cluster/replica/driver.h"
 
