@@ -11,9 +11,8 @@ import subprocess
 import sys
 from collections.abc import Iterator
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
-import check_layers  # noqa: E402
-import class_sizes  # noqa: E402
+import check_layers
+import class_sizes
 
 TOP = pathlib.Path(__file__).resolve().parent.parent
 ROOM_FOLDERS = check_layers.SCANNED

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Measures the HTTP door beside MQTT and floor_relay, for docs/performance.md.
 
 One loop drives all three, and each connection has one publish under way. The floor gets a PUBLISH
@@ -20,13 +19,10 @@ import sys
 import time
 from collections.abc import Iterator
 
-HERE = pathlib.Path(__file__).resolve().parent
-sys.path += [str(HERE.parent / "clients")]
-
-import mqtt_packets  # noqa: E402
-from broker import Broker, program, wait_until  # noqa: E402
-from harness import procfs  # noqa: E402
-from reserved_ports import reserve_ports  # noqa: E402
+from bench.harness import procfs
+from kit import mqtt_packets
+from kit.broker import Broker, program, wait_until
+from kit.reserved_ports import reserve_ports
 
 CONNECTIONS = 200
 ROUNDS = 50

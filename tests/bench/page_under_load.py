@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Measures the page in headless Chromium against three full nodes, for docs/performance.md."""
 
 import argparse
@@ -10,13 +9,10 @@ import sys
 import time
 from collections.abc import Callable, Iterator
 
-HERE = pathlib.Path(__file__).resolve().parent
-sys.path += [str(HERE.parent / "clients")]
-
-from browser import Browser  # noqa: E402
-from harness import backup, measure, programs, storms  # noqa: E402
-from harness.broker import PortSource  # noqa: E402
-from harness.cluster import Cluster  # noqa: E402
+from bench.harness import backup, measure, programs, storms
+from bench.harness.broker import PortSource
+from bench.harness.cluster import Cluster
+from clients.browser import Browser
 
 LOADS = 5
 SECONDS = 15

@@ -1,4 +1,3 @@
-#!/usr/bin/python3
 """Measures how long publishers pause while three nodes get empty disks, one after the other.
 
 Each node is killed as soon as the one before is ready. A publisher sends a message every 20 ms, and
@@ -7,19 +6,16 @@ goes to the next node when its connection ends. Half of them keep their sessions
 
 import argparse
 import itertools
-import pathlib
 import shutil
-import sys
 import tempfile
 import threading
 import time
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "clients"))
-from broker import wait_until  # noqa: E402
-from members import KEPT  # noqa: E402
-from nodes import NODES, LocalCluster, Node, Ports  # noqa: E402
-from raw_client import Closed, RawClient  # noqa: E402
-from reserved_ports import reserve_ports  # noqa: E402
+from kit.broker import wait_until
+from kit.members import KEPT
+from kit.nodes import NODES, LocalCluster, Node, Ports
+from kit.raw_client import Closed, RawClient
+from kit.reserved_ports import reserve_ports
 
 PUBLISHERS = 24
 INTERVAL_SECONDS = 0.02

@@ -21,10 +21,11 @@ import signal
 import subprocess
 import sys
 
+# The commands beside published figures start this file without ./dev.
 HERE = pathlib.Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE))
+sys.path[:1] = [str(HERE.parent), str(HERE.parents[1] / "tools")]
 
-from harness import (  # noqa: E402
+from bench.harness import (  # noqa: E402
     certificates, differences, peers, procfs, programs, report, runner, scenarios, settings,
     targets)
 

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Measures loads that must not move a leader, and prints the tables of docs/performance.md.
 
   storm.py                 all parts, about forty minutes
@@ -20,15 +19,12 @@ import tempfile
 import time
 from collections.abc import Iterator
 
-HERE = pathlib.Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE), str(HERE.parent / "faults")]
-
-from harness import (  # noqa: E402
+from bench.harness import (
     administration, backup, failover, measure, procfs, programs, rebalance, replacement, settings, storms)
-from harness.broker import Broker, PortSource  # noqa: E402
-from harness.cluster import Cluster  # noqa: E402
-from marks import line, replaced  # noqa: E402
-from run import raise_descriptor_limit  # noqa: E402
+from bench.harness.broker import Broker, PortSource
+from bench.harness.cluster import Cluster
+from faults.marks import line, replaced
+from run import raise_descriptor_limit
 
 PAGE = programs.TOP / "docs" / "performance.md"
 CURVE = (1000, 2000, 5000, 10000, 15000)

@@ -3,18 +3,15 @@
 import contextlib
 import io
 import pathlib
-import sys
 import tempfile
 import types
 import unittest
 from unittest import mock
 
-HERE = pathlib.Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE))
-sys.path.insert(0, str(HERE / "micro"))
+from bench.harness import callgrind, counts
+from bench.micro import counts as tool
 
-import counts as tool  # noqa: E402
-from harness import callgrind, counts  # noqa: E402
+HERE = pathlib.Path(__file__).resolve().parent
 
 # This profile has callgrind's format: each name appears once, inlined code has the file of another
 # function, and the line after `calls=` has the cost of the called function.

@@ -7,10 +7,9 @@ import tempfile
 import types
 import unittest
 
-HERE = pathlib.Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE))
+from bench.harness import broker, durable, procfs, settings
 
-from harness import broker, durable, procfs, settings  # noqa: E402
+HERE = pathlib.Path(__file__).resolve().parent
 
 # This program listens on its port, and records each start in its directory.
 PROGRAM = """

@@ -3,16 +3,13 @@
 import pathlib
 import shutil
 import subprocess
-import sys
 import types
 import unittest
 
-HERE = pathlib.Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE))
-
-from harness import (  # noqa: E402
+from bench.harness import (
     broker, certificates, differences, measure, report, runner, scenarios, settings, syscalls)
 
+HERE = pathlib.Path(__file__).resolve().parent
 STRACE = """% time     seconds  usecs/call     calls    errors syscall
 ------ ----------- ----------- --------- --------- ----------------
  50.00    0.000100           1       100           epoll_wait

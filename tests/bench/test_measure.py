@@ -1,16 +1,12 @@
 """Tests that each measurement measures what its name says."""
 
 import os
-import pathlib
 import sys
 import threading
 import types
 import unittest
 
-HERE = pathlib.Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE))
-
-from harness import measure, procfs  # noqa: E402
+from bench.harness import measure, procfs
 
 
 class ConnectRate(unittest.TestCase):

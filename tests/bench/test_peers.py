@@ -8,12 +8,10 @@ import sys
 import tempfile
 import unittest
 
+import run
+from bench.harness import peers, runner, scenarios
+
 HERE = pathlib.Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE))
-
-import run  # noqa: E402
-from harness import peers, runner, scenarios  # noqa: E402
-
 MOSQUITTO = "/usr/sbin/mosquitto"
 CONFIGURATION = "listener @PORT@ 127.0.0.1\nallow_anonymous true\n"
 

@@ -1,13 +1,11 @@
 """Tests the table of targets."""
 
 import pathlib
-import sys
 import unittest
 
-HERE = pathlib.Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE))
+from bench.harness import report, scenarios, settings, targets
 
-from harness import report, scenarios, settings, targets  # noqa: E402
+HERE = pathlib.Path(__file__).resolve().parent
 
 
 def row(scenario, broker, key, **more):

@@ -6,21 +6,18 @@ import itertools
 import pathlib
 import random
 import subprocess
-import sys
 import time
 
-import remains
-from crowd import Crowd, Judgement
-from ground import Ground
-from links import Links
-from nemesis import Fault, Nemesis, NodeFailed
-from harness.broker import PortSource
+from bench.harness.broker import PortSource
+from checker import remains
+from checker.crowd import Crowd, Judgement
+from checker.ground import Ground
+from checker.links import Links
+from checker.nemesis import Fault, Nemesis, NodeFailed
+from kit.metrics_page import NotServed
+from kit.nodes import NODES_MAX, LocalCluster, Ports
 
 TOP = pathlib.Path(__file__).resolve().parents[2]
-sys.path.append(str(TOP / "tests" / "clients"))
-from metrics_page import NotServed  # noqa: E402
-from nodes import NODES_MAX, LocalCluster, Ports  # noqa: E402
-
 EVIDENCE = TOP / "build" / "checker"
 # The queues of offline sessions must not drop messages, because the judge would count them as lost.
 SETTINGS = ["--set", "limits.queue_messages_max=10000000", "--set", "limits.queue_bytes_max=4 GiB"]

@@ -4,8 +4,8 @@ import contextlib
 import pathlib
 import shutil
 
-from disks import Ext4, FaultyDisk, NoDisk
-from failing_calls import Orders
+from faults.disks import Ext4, FaultyDisk, NoDisk
+from faults.failing_calls import Orders
 
 DISK_MIB = 2048
 # The store's memory is small, so that nodes need new files all the time. The ballast is for a full

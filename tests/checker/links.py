@@ -20,7 +20,7 @@ import socket
 import struct
 import time
 
-from relay import Joint, Relay
+from checker.relay import Joint, Relay
 
 TAPE_BYTES = 1 << 16
 TAPES = 8

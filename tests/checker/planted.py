@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Runs clusters whose nodes all have the same planted bug (base/mutant.h), and says whether their
 clients notice.
 
@@ -15,14 +14,11 @@ import shutil
 import signal
 import sys
 
+from checker import attack, strikes
+from sim.mutants import read_mutants
+
 HERE = pathlib.Path(__file__).resolve().parent
 TOP = HERE.parent.parent
-sys.path[:0] = [str(HERE), *(str(HERE.parent / name) for name in ("bench", "faults", "sim"))]
-
-import attack  # noqa: E402
-import strikes  # noqa: E402
-from mutants import read_mutants  # noqa: E402
-
 SECONDS = 8
 # Maps a fault to the planted bugs that it reveals. Most other bugs need states that only a
 # simulator reaches.

@@ -4,10 +4,10 @@ import math
 import pathlib
 import statistics
 
-import counts
-import strikes
-from cycle import IN_FLIGHT_LEAST
-from marks import line, replaced
+from checker import strikes
+from faults import counts
+from faults.cycle import IN_FLIGHT_LEAST
+from faults.marks import line, replaced
 
 TOP = pathlib.Path(__file__).resolve().parents[2]
 COUNTS = TOP / "tests" / "checker" / "counts.json"

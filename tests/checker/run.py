@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Attacks a cluster of three nodes and judges it by what its clients saw.
 
   run.py --seconds 300                     all faults, in any order
@@ -16,17 +15,11 @@ import signal
 import sys
 import time
 
+from checker import attack, ground, record, strikes
+from kit.seeds import seed_of_a_search
+
 HERE = pathlib.Path(__file__).resolve().parent
 TOP = HERE.parent.parent
-sys.path[:0] = [str(HERE), str(HERE.parent / "bench"), str(HERE.parent / "faults")]
-sys.path.append(str(HERE.parent / "clients"))
-
-import attack  # noqa: E402
-import ground  # noqa: E402
-import record  # noqa: E402
-import strikes  # noqa: E402
-from seeds import seed_of_a_search  # noqa: E402
-
 RELEASE = TOP / "build" / "release" / "bin"
 
 

@@ -4,7 +4,7 @@ The judge must find each kind of tampering."""
 import random
 import struct
 
-from relay import Relay
+from checker.relay import Relay
 
 PUBLISH, PUBACK = 3, 4
 # The stamp (message.h) has the publisher, the kind and number of the topic, and the QoS.

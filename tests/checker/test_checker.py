@@ -4,25 +4,17 @@ import dataclasses
 import os
 import pathlib
 import shutil
-import sys
 import tempfile
 import time
 import unittest
 
-HERE = pathlib.Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE), str(HERE.parent / "bench"), str(HERE.parent / "faults")]
-sys.path.append(str(HERE.parent / "clients"))
-
-import attack  # noqa: E402
-import ground  # noqa: E402
-import strikes  # noqa: E402
-import tricks  # noqa: E402
-from crowd import judged  # noqa: E402
-from released import first_release_in  # noqa: E402
-from seeds import SEED, seeded  # noqa: E402
-from tamper import Tamper  # noqa: E402
-from harness import programs, settings  # noqa: E402
-from harness.broker import Broker, PortSource  # noqa: E402
+from bench.harness import programs, settings
+from bench.harness.broker import Broker, PortSource
+from checker import attack, ground, strikes, tricks
+from checker.crowd import judged
+from checker.tamper import Tamper
+from kit.released import first_release_in
+from kit.seeds import SEED, seeded
 
 GODWIT = programs.find_godwit(os.environ.get("GODWIT_BIN"))
 CHECKER = GODWIT and GODWIT.parent / "godwit_checker"

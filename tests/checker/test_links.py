@@ -1,19 +1,13 @@
 """Tests the links between nodes."""
 
 import os
-import pathlib
 import socket
-import sys
 import types
 import unittest
 
-HERE = pathlib.Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE), str(HERE.parent / "bench")]
-sys.path.append(str(HERE.parent / "clients"))
-
-from harness.broker import PortSource  # noqa: E402
-from links import Links  # noqa: E402
-from seeds import SEED, seeded  # noqa: E402
+from bench.harness.broker import PortSource
+from checker.links import Links
+from kit.seeds import SEED, seeded
 
 
 class LinksTest(unittest.TestCase):

@@ -1,18 +1,12 @@
 """Tests the totals over many attacks."""
 
 import pathlib
-import sys
 import tempfile
 import types
 import unittest
 
-HERE = pathlib.Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE), str(HERE.parent / "bench"), str(HERE.parent / "faults")]
-
-import attack  # noqa: E402
-import counts  # noqa: E402
-import record  # noqa: E402
-import strikes  # noqa: E402
+from checker import attack, record, strikes
+from faults import counts
 
 
 def part(in_flight=200, after=1.25, lost=0, healed=-1) -> dict:

@@ -1,14 +1,11 @@
 """Tests that leftovers in the nodes are noticed."""
 
 import pathlib
-import sys
 import unittest
 
+from checker import remains
+
 HERE = pathlib.Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE)]
-
-import remains  # noqa: E402
-
 METRICS = HERE.parents[1] / "docs" / "operations" / "metrics.md"
 NODES = 3
 

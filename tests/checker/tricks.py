@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Checks that the judge finds one tampered message among many from a correct broker.
 
   tricks.py                    one in 100,000, each trick once: some minutes
@@ -10,14 +9,10 @@ import pathlib
 import sys
 import time
 
-HERE = pathlib.Path(__file__).resolve().parent
-TOP = HERE.parent.parent
-sys.path[:0] = [str(HERE), str(HERE.parent / "bench")]
-
-from crowd import judged  # noqa: E402
-from harness import programs, settings  # noqa: E402
-from harness.broker import Broker, PortSource  # noqa: E402
-from tamper import Tamper  # noqa: E402
+from bench.harness import programs, settings
+from bench.harness.broker import Broker, PortSource
+from checker.crowd import judged
+from checker.tamper import Tamper
 
 SECONDS_MAX = 300
 

@@ -17,8 +17,8 @@ import subprocess
 import tempfile
 import time
 
-from broker import DEADLINE_SECONDS, readable
-from matrix.chromium import FLAGS, PIPES, READ_BYTES
+from clients.matrix.chromium import FLAGS, PIPES, READ_BYTES
+from kit.broker import DEADLINE_SECONDS, readable
 
 CHROMIUM = shutil.which("chromium")
 LOOK_SECONDS = 0.05

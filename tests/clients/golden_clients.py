@@ -1,8 +1,8 @@
 """The MQTT clients of a golden store come back, and get what their list says, each message once."""
 
-import mqtt_packets as mqtt
 from golden_steering import KEPT
-from raw_client import RawClient
+from kit import mqtt_packets as mqtt
+from kit.raw_client import RawClient
 
 LAST = b"still there"
 LONG_SECONDS = 50 * 365 * 86_400  # What lasts for ever has 136 years from the day when it was stored.

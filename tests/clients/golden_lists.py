@@ -7,14 +7,14 @@ import unittest
 from typing import Any
 
 import golden_store
-import mqtt_packets as mqtt
-from broker import TOP
 from golden_clients import LAST, LONG_SECONDS, come_back, credentials
 from golden_nodes import GoldenNodes
 from golden_steering import ACK
-from http_door import DoorClient, login, payloads_of
-from raw_client import RawClient
-from scram import Scram
+from kit import mqtt_packets as mqtt
+from kit.broker import TOP
+from kit.http_door import DoorClient, login, payloads_of
+from kit.raw_client import RawClient
+from kit.scram import Scram
 
 GOLDEN = TOP / "tests" / "data" / "golden"
 NO_SUBSCRIBERS = 0x10

@@ -6,10 +6,10 @@ from collections.abc import Callable
 from typing import Any
 
 import own_network
-from broker import BROKEN, program, run, wait_until
-from members import SMALL, alone, log_of, with_settings
-from nodes import NODES, LocalCluster, Node, Ports
-from reserved_ports import HOST, reserve_ports
+from kit.broker import BROKEN, program, run, wait_until
+from kit.members import SMALL, alone, log_of, with_settings
+from kit.nodes import NODES, LocalCluster, Node, Ports
+from kit.reserved_ports import HOST, reserve_ports
 
 # The stores name the addresses of the fourth and the fifth node, so five nodes need their own network.
 FURTHER_PORTS = [7004, 7005]

@@ -4,8 +4,8 @@ tests/data/golden/2cb411c.toml lists what has to be found afterwards.
 """
 
 from golden_nodes import GoldenNodes
-from http_door import DoorClient, login
-from raw_client import RawClient
+from kit.http_door import DoorClient, login
+from kit.raw_client import RawClient
 
 FOR_EVER = 0xFFFFFFFF  # The content of a store must not depend on when the store is opened.
 KEPT = {"clean": False, "properties": {"session_expiry_interval": FOR_EVER}}

@@ -1,11 +1,10 @@
-#!/usr/bin/env python3
 """Makes golden stores: what a version of the broker leaves on disk, for all later ones to open.
 
   golden_store.py tests/data/golden/0123abc-alone.tar.xz
   golden_store.py tests/data/golden/0123abc-cluster.tar.xz             # three nodes
   golden_store.py tests/data/golden/0123abc-replaced-cluster.tar.xz    # a node was replaced before
   golden_store.py tests/data/golden/0123abc-backup.tar.xz              # a backup of three nodes
-  own_network.py golden_store.py tests/data/golden/0123abc-five.tar.xz
+  own_network.py ./dev python golden_store.py tests/data/golden/0123abc-five.tar.xz
 
 GODWIT_BIN names the program, and the name of the archive says what is made. The clients are in the middle
 of everything when the broker is killed, on all nodes at once. What each of them must get when it comes
@@ -21,12 +20,12 @@ import tempfile
 import time
 from collections.abc import Callable
 
-import mqtt_packets as mqtt
-from broker import run
 from golden_nodes import GoldenNodes
 from golden_steering import ACK, FOR_EVER, KEPT, store_access, store_more_access, store_queues, store_sessions
-from members import GROUPS, lose_disk, votes_of
-from raw_client import RawClient
+from kit import mqtt_packets as mqtt
+from kit.broker import run
+from kit.members import GROUPS, lose_disk, votes_of
+from kit.raw_client import RawClient
 
 NODE_COUNTS = {"alone": 1, "cluster": 3, "replaced-cluster": 3, "five": 5, "backup": 3}
 BACKUP = "godwit.backup"

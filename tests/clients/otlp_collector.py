@@ -6,8 +6,8 @@ import threading
 
 import grpc
 
-import mqtt_packets as mqtt
-from reserved_ports import HOST
+from kit import mqtt_packets as mqtt
+from kit.reserved_ports import HOST
 
 SERVICE = "opentelemetry.proto.collector.trace.v1.TraceService"
 

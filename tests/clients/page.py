@@ -8,7 +8,7 @@ import pathlib
 import unittest
 
 from browser import CHROMIUM, Browser
-from reserved_ports import HOST
+from kit.reserved_ports import HOST
 
 PICTURES = os.environ.get("PAGE_PICTURES")
 LOOKS = {"narrow": {"width": 380, "height": 760}, "dark": {"scheme": "dark"}, "light": {}}

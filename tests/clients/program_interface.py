@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """What the program says of itself that scripts may rely on, for the lists of tests/data/interface.
 
   program_interface.py --add     puts into the lists what the program has and they lack
@@ -12,16 +11,14 @@ import re
 import sys
 import urllib.request
 
-import mqtt_packets as mqtt
-from broker import DEADLINE_SECONDS, TOP, run, wait_until
-from broker_cluster import BrokerCluster
-from members import lose_disk
-from raw_client import RawClient
+from interface import Difference
+from kit import mqtt_packets as mqtt
+from kit.broker import DEADLINE_SECONDS, run, wait_until
+from kit.broker_cluster import BrokerCluster
+from kit.members import lose_disk
+from kit.raw_client import RawClient
 
-sys.path.append(str(TOP / "tools"))
-from interface import Difference  # noqa: E402
-
-ADD = "tests/clients/program_interface.py --add"
+ADD = "./dev python tests/clients/program_interface.py --add"
 
 # --- commands ------------------------------------------------------------------------------------
 

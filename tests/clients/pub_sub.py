@@ -1,7 +1,7 @@
 """Runs `godwit pub` and `godwit sub` against one broker."""
 
-import programs
-from broker import BrokerTest, program, run, wait_until
+from kit import programs
+from kit.broker import BrokerTest, program, run, wait_until
 
 
 class PubSubTest(BrokerTest):

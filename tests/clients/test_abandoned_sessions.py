@@ -3,10 +3,10 @@
 import tempfile
 import unittest
 
-import tls_client
-from broker import run, table, wait_until
-from raw_client import RawClient
-from tls_broker import TlsTest, listener
+from kit import tls_client
+from kit.broker import run, table, wait_until
+from kit.raw_client import RawClient
+from kit.tls_broker import TlsTest, listener
 
 ANOTHER_USERS_SESSION = 0x85
 KEPT = {"clean": False, "properties": {"session_expiry_interval": 0xFFFFFFFF}}

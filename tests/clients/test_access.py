@@ -8,10 +8,9 @@ import tempfile
 import termios
 import unittest
 
-import mqtt_packets as mqtt
-import programs
-from broker import BrokerTest, program, run, wait_until
-from raw_client import RawClient
+from kit import mqtt_packets as mqtt, programs
+from kit.broker import BrokerTest, program, run, wait_until
+from kit.raw_client import RawClient
 
 BAD_CREDENTIALS, NOT_AUTHORIZED, ID_NOT_VALID = 0x86, 0x87, 0x85
 

@@ -2,14 +2,14 @@
 
 import unittest
 
-import mqtt_packets as mqtt
-from administration import AdminOfCluster, AdminOfOne
-from broker import run, wait_until
-from http_door import DoorClient, payloads_of
-from members import KEPT, address_of, with_settings
-from raw_client import RawClient
-from released import SECOND_RELEASE, release_in
-from reserved_ports import HOST, reserve_ports
+from kit import mqtt_packets as mqtt
+from kit.administration import AdminOfCluster, AdminOfOne
+from kit.broker import run, wait_until
+from kit.http_door import DoorClient, payloads_of
+from kit.members import KEPT, address_of, with_settings
+from kit.raw_client import RawClient
+from kit.released import SECOND_RELEASE, release_in
+from kit.reserved_ports import HOST, reserve_ports
 
 BAN, QUEUE = "/bans/{kind}/{name}", "/sessions/{client_id}/queue"
 BANNED, DROPPED = 0x8A, "godwit_messages_dropped_total"

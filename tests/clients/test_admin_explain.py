@@ -3,11 +3,11 @@
 import signal
 import unittest
 
-import mqtt_packets as mqtt
-from administration import AdminOfCluster, AdminOfOne
-from broker import wait_until
-from members import KEPT
-from small_disk import WANTS_HALF_AS_WORDS, SmallDisk
+from kit import mqtt_packets as mqtt
+from kit.administration import AdminOfCluster, AdminOfOne
+from kit.broker import wait_until
+from kit.members import KEPT
+from kit.small_disk import WANTS_HALF_AS_WORDS, SmallDisk
 
 MEBIBYTE = 1 << 20
 NO_LOCAL = 4

@@ -6,10 +6,10 @@ import re
 import socket
 import unittest
 
-import mqtt_packets as mqtt
-from administration import HOSTILE, ROLES, Admin, AdminOfOne
-from broker import DEADLINE_SECONDS, TOP, run, wait_until
-from reserved_ports import HOST
+from kit import mqtt_packets as mqtt
+from kit.administration import HOSTILE, ROLES, Admin, AdminOfOne
+from kit.broker import DEADLINE_SECONDS, TOP, run, wait_until
+from kit.reserved_ports import HOST
 
 STEERS_A_TERMINAL = re.compile("[\x00-\x09\x0b-\x1f\x7f-\x9f\u202e]")
 

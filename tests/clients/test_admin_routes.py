@@ -4,11 +4,11 @@ import signal
 import time
 import unittest
 
-import mqtt_packets as mqtt
-from administration import Admin, AdminOfCluster, AdminOfOne
-from broker import DEADLINE_SECONDS, run, wait_until
-from members import KEPT, address_of, log_of
-from released import first_release_in
+from kit import mqtt_packets as mqtt
+from kit.administration import Admin, AdminOfCluster, AdminOfOne
+from kit.broker import DEADLINE_SECONDS, run, wait_until
+from kit.members import KEPT, address_of, log_of
+from kit.released import first_release_in
 
 SESSION, QUEUE, SUBSCRIPTIONS = (f"/sessions/{{client_id}}{part}" for part in ("", "/queue", "/subscriptions"))
 ONE_AT_A_TIME = {"clean": False, "properties": {"session_expiry_interval": 3600, "receive_maximum": 1}}

@@ -2,13 +2,11 @@
 
 import unittest
 
-import mqtt_packets as mqtt
-import tls_client
-import websocket_client as ws
-from broker import SPREAD, run, table
-from http_door import BINARY, LISTENER, DoorClient, payload_of
-from raw_client import RawClient
-from tls_broker import TlsTest, listener
+from kit import mqtt_packets as mqtt, tls_client, websocket_client as ws
+from kit.broker import SPREAD, run, table
+from kit.http_door import BINARY, LISTENER, DoorClient, payload_of
+from kit.raw_client import RawClient
+from kit.tls_broker import TlsTest, listener
 
 MIB = 1 << 20
 PINGREQ = mqtt.packet(mqtt.PINGREQ, 0, b"")

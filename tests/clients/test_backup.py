@@ -8,10 +8,10 @@ import subprocess
 import threading
 import unittest
 
-import mqtt_packets as mqtt
-from broker import TOP, program, run
-from members import KEPT, Data, MembersTest, alone, events, lose_disk
-from raw_client import RawClient
+from kit import mqtt_packets as mqtt
+from kit.broker import TOP, program, run
+from kit.members import KEPT, Data, MembersTest, alone, events, lose_disk
+from kit.raw_client import RawClient
 
 GOLDEN = TOP / "tests" / "data" / "backups"
 PUBLISHERS = 4

@@ -8,13 +8,13 @@ import subprocess
 import threading
 import unittest
 
-from administration import AdminOfCluster
-from broker import DEADLINE_SECONDS, program, run
-from members import alone
-from raw_client import RawClient
-from released import SECOND_RELEASE, release_in
-from reserved_ports import HOST
-from seeds import noise
+from kit.administration import AdminOfCluster
+from kit.broker import DEADLINE_SECONDS, program, run
+from kit.members import alone
+from kit.raw_client import RawClient
+from kit.released import SECOND_RELEASE, release_in
+from kit.reserved_ports import HOST
+from kit.seeds import noise
 
 MESSAGES, MESSAGE_BYTES = 4, 400_000
 CUT_AT = 150_000

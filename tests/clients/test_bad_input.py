@@ -3,9 +3,9 @@
 import struct
 import unittest
 
-import mqtt_packets as mqtt
-from broker import BrokerTest
-from raw_client import Closed, RawClient
+from kit import mqtt_packets as mqtt
+from kit.broker import BrokerTest
+from kit.raw_client import Closed, RawClient
 
 MALFORMED, PROTOCOL_ERROR, TOO_LARGE = 0x81, 0x82, 0x95
 RECEIVE_MAXIMUM_EXCEEDED, TOPIC_NAME_INVALID, ALIAS_INVALID = 0x93, 0x90, 0x94

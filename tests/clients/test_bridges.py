@@ -2,11 +2,11 @@
 
 import unittest
 
-import mqtt_packets as mqtt
-from broker import BrokerTest, spread_over
-from broker_cluster import BrokerCluster
-from matrix.servers import Mosquitto
-from raw_client import RawClient
+from clients.matrix.servers import Mosquitto
+from kit import mqtt_packets as mqtt
+from kit.broker import BrokerTest, spread_over
+from kit.broker_cluster import BrokerCluster
+from kit.raw_client import RawClient
 
 VERSIONS = ("mqttv31", "mqttv311", "mqttv50")
 

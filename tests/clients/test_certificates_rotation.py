@@ -7,10 +7,9 @@ import ssl
 import threading
 import unittest
 
-import certificates
-import tls_client
-from broker import spread_over, table, wait_until
-from tls_broker import OPEN, TlsTest, listener
+from kit import certificates, tls_client
+from kit.broker import spread_over, table, wait_until
+from kit.tls_broker import OPEN, TlsTest, listener
 
 CLIENTS, ROTATIONS = 20, 5
 EVERY_SECOND = table("tls", reload_check_seconds=1)

@@ -5,10 +5,10 @@ import signal
 import time
 import unittest
 
-import mqtt_packets as mqtt
-from broker import BrokerTest, run, spread_over, wait_until
-from members import KEPT, MembersTest, with_settings
-from raw_client import RawClient
+from kit import mqtt_packets as mqtt
+from kit.broker import BrokerTest, run, spread_over, wait_until
+from kit.members import KEPT, MembersTest, with_settings
+from kit.raw_client import RawClient
 
 ON = "[mqtt]\nclient_events = true\n"
 

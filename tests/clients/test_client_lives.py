@@ -2,11 +2,11 @@
 
 import unittest
 
-import mqtt_packets as mqtt
-from lives import servers
-from lives.find import Finder
-from lives.life import Connect, Cut, Life, Publish, Subscribe, Subscription
-from lives.tell import told
+from clients.lives import servers
+from clients.lives.find import Finder
+from clients.lives.life import Connect, Cut, Life, Publish, Subscribe, Subscription
+from clients.lives.tell import told
+from kit import mqtt_packets as mqtt
 
 
 class ClientLives(unittest.TestCase):

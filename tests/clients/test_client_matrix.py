@@ -2,7 +2,7 @@
 
 import unittest
 
-from matrix import build, clients, matrix, page, servers
+from clients.matrix import build, clients, matrix, page, servers
 
 ROWS = clients.rows()
 
@@ -39,7 +39,7 @@ class ClientMatrix(unittest.TestCase):
 
     def test_the_page_is_that_of_this_run(self):
         found = page.differences(self.results.values())
-        self.assertEqual(found, [], "tests/clients/matrix/run.py --write makes docs/clients.md")
+        self.assertEqual(found, [], "./dev clients --write makes docs/clients.md")
 
 
 class ClusterMatrix(ClientMatrix):

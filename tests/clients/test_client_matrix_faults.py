@@ -5,8 +5,8 @@ import os
 import unittest
 from unittest import mock
 
-from broker import DEADLINE_SECONDS
-from matrix import adapter, clients, matrix, page, scenarios, servers
+from clients.matrix import adapter, clients, matrix, page, scenarios, servers
+from kit.broker import DEADLINE_SECONDS
 
 # Some faults show only as a missing event, so the test waits less long than for a real client.
 PATIENCE_SECONDS = DEADLINE_SECONDS / 15

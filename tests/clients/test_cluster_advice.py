@@ -6,10 +6,10 @@ import json
 import threading
 import unittest
 
-from administration import AdminOfCluster
-from broker import run
-from members import SHARDS, address_of, lose_disk, status_of, steer, with_settings
-from reserved_ports import HOST
+from kit.administration import AdminOfCluster
+from kit.broker import run
+from kit.members import SHARDS, address_of, lose_disk, status_of, steer, with_settings
+from kit.reserved_ports import HOST
 
 EXIT_DEGRADED, EXIT_OUTAGE = 7, 8
 RUNBOOK = '"Recover from a lost majority" in docs/operations/backup.md'

@@ -5,9 +5,9 @@ import json
 import threading
 import unittest
 
-from broker import BrokerTest, run
-from members import GROUPS, MembersTest, address_of, status_of
-from reserved_ports import HOST, reserve_ports
+from kit.broker import BrokerTest, run
+from kit.members import GROUPS, MembersTest, address_of, status_of
+from kit.reserved_ports import HOST, reserve_ports
 
 EXIT_FAILURE, EXIT_USAGE = 1, 2
 

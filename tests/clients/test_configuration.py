@@ -6,7 +6,7 @@ import socket
 import tempfile
 import unittest
 
-from broker import TOP, BrokerTest, run
+from kit.broker import TOP, BrokerTest, run
 
 
 class Configuration(unittest.TestCase):

@@ -2,9 +2,9 @@
 
 import unittest
 
-from administration import AdminOfCluster, AdminOfOne
-from broker import wait_until
-from members import KEPT
+from kit.administration import AdminOfCluster, AdminOfOne
+from kit.broker import wait_until
+from kit.members import KEPT
 
 MESSAGES = 100
 

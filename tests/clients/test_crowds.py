@@ -9,13 +9,11 @@ import socket
 import tempfile
 import unittest
 
-import certificates
-import mqtt_packets as mqtt
-import tls_client
-from broker import wait_until
-from broker_cluster import BrokerCluster
-from raw_client import RawClient
-from tls_broker import listener
+from kit import certificates, mqtt_packets as mqtt, tls_client
+from kit.broker import wait_until
+from kit.broker_cluster import BrokerCluster
+from kit.raw_client import RawClient
+from kit.tls_broker import listener
 
 CROWD = int(os.environ.get("GODWIT_TEST_CROWD", "600"))
 # The bystander has a message delivered after this many connections of the crowd.

@@ -5,8 +5,8 @@ import signal
 import subprocess
 import unittest
 
-from administration import AdminOfOne
-from broker import DEADLINE_SECONDS, environment, program, run
+from kit.administration import AdminOfOne
+from kit.broker import DEADLINE_SECONDS, environment, program, run
 
 
 class Ctl(AdminOfOne):

@@ -2,7 +2,7 @@
 
 import unittest
 
-from members import GROUPS, Data, MembersTest, copy_folder, ids_seen_by, put_back, set_aside
+from kit.members import GROUPS, Data, MembersTest, copy_folder, ids_seen_by, put_back, set_aside
 
 MARKERS = "markers"  # Without this file a node cannot tell whether its logs are complete.
 

@@ -2,10 +2,10 @@
 
 import unittest
 
-import mqtt_packets as mqtt
-from broker import BrokerTest, table
-from paused_thread import paused_thread
-from raw_client import RawClient
+from kit import mqtt_packets as mqtt
+from kit.broker import BrokerTest, table
+from kit.paused_thread import paused_thread
+from kit.raw_client import RawClient
 
 KEPT = {"clean": False, "properties": {"session_expiry_interval": 600}}
 

@@ -3,8 +3,8 @@
 import resource
 import unittest
 
-from broker import BrokerTest
-from raw_client import Closed, RawClient
+from kit.broker import BrokerTest
+from kit.raw_client import Closed, RawClient
 
 EXIT_DISK = 3
 PAYLOAD = b"x" * 10_000

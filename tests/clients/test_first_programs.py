@@ -6,10 +6,9 @@ import ssl
 import stat
 import unittest
 
-import programs
-import tls_client
-from broker import TOP, BrokerTest, wait_until
-from raw_client import RawClient
+from kit import programs, tls_client
+from kit.broker import TOP, BrokerTest, wait_until
+from kit.raw_client import RawClient
 
 
 class Page(unittest.TestCase):

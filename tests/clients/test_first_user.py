@@ -2,9 +2,9 @@
 
 import unittest
 
-from broker import BrokerTest, run, table, wait_until
-from broker_cluster import BrokerCluster
-from raw_client import RawClient
+from kit.broker import BrokerTest, run, table, wait_until
+from kit.broker_cluster import BrokerCluster
+from kit.raw_client import RawClient
 
 VARIABLE = "GODWIT_ACCESS__FIRST_USER"
 PASSWORD = "s3cret: with=signs ä"

@@ -3,9 +3,9 @@
 import signal
 import unittest
 
-from certificates import CLIENT, SERVER, Authority
-from members import Data, MembersTest, address_of, events, ids_seen_by, lose_disk, with_settings
-from reserved_ports import HOST
+from kit.certificates import CLIENT, SERVER, Authority
+from kit.members import Data, MembersTest, address_of, events, ids_seen_by, lose_disk, with_settings
+from kit.reserved_ports import HOST
 
 
 class Founding(MembersTest):

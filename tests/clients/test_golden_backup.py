@@ -3,10 +3,10 @@
 import shutil
 import unittest
 
-from broker import run
 from golden_lists import LISTS, GoldenTest, without
 from golden_steering import ACK
 from golden_store import ACCESS_FILES, BACKUP, access_settings
+from kit.broker import run
 
 
 def restored(listed):

@@ -4,10 +4,10 @@ import json
 import shutil
 import unittest
 
-from broker import TOP, BrokerTest, run, wait_until
-from http_door import DoorClient
-from members import KEPT
-from raw_client import RawClient
+from kit.broker import TOP, BrokerTest, run, wait_until
+from kit.http_door import DoorClient
+from kit.members import KEPT
+from kit.raw_client import RawClient
 
 GOLDEN = TOP / "tests" / "data" / "golden"
 SUCCESS, BAD_CREDENTIALS, NOT_AUTHORIZED = 0x00, 0x86, 0x87

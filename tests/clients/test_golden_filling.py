@@ -3,7 +3,7 @@
 import unittest
 
 from golden_lists import LISTS, GoldenTest
-from members import lose_disk
+from kit.members import lose_disk
 
 
 class GoldenFilling(GoldenTest):

@@ -3,7 +3,7 @@
 import unittest
 
 from golden_lists import LISTS, GoldenTest
-from members import ids_seen_by
+from kit.members import ids_seen_by
 from own_network import in_own_network
 
 

@@ -4,8 +4,8 @@ import json
 import subprocess
 import unittest
 
-from broker import DEADLINE_SECONDS, BrokerTest, spread_over
-from raw_client import RawClient
+from kit.broker import DEADLINE_SECONDS, BrokerTest, spread_over
+from kit.raw_client import RawClient
 
 
 class Http(BrokerTest):

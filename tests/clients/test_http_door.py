@@ -5,9 +5,9 @@ import json
 import subprocess
 import unittest
 
-from broker import DEADLINE_SECONDS, SPREAD, table, wait_until
-from http_door import BINARY, DoorTest, encode, login, payload_of
-from raw_client import RawClient
+from kit.broker import DEADLINE_SECONDS, SPREAD, table, wait_until
+from kit.http_door import BINARY, DoorTest, encode, login, payload_of
+from kit.raw_client import RawClient
 
 MIB = 1 << 20
 SHARED_CLIENTS = 2048

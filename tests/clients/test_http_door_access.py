@@ -2,12 +2,12 @@
 
 import unittest
 
-import tls_client
-from administration import Admin
-from broker import run, table, wait_until
-from http_door import LISTENER, SMALL_STORE, DoorClient, DoorTest, login, payloads_of
-from raw_client import RawClient
-from tls_broker import TlsTest, listener
+from kit import tls_client
+from kit.administration import Admin
+from kit.broker import run, table, wait_until
+from kit.http_door import LISTENER, SMALL_STORE, DoorClient, DoorTest, login, payloads_of
+from kit.raw_client import RawClient
+from kit.tls_broker import TlsTest, listener
 
 ANN, BOB = login("ann", "ann:s\u00e9cret"), login("bob", "bob:s\u00e9cret")
 RULES = "allow authenticated any users/%u/#\nallow authenticated any news\n"

@@ -2,9 +2,9 @@
 
 import unittest
 
-import mqtt_packets as mqtt
-from http_door import DoorTest, encode, payload_of
-from raw_client import RawClient
+from kit import mqtt_packets as mqtt
+from kit.http_door import DoorTest, encode, payload_of
+from kit.raw_client import RawClient
 
 POST = b"POST /v1/topics/t HTTP/1.1\r\nHost: localhost\r\n"
 CHUNKED = b"Transfer-Encoding: chunked\r\n\r\n"

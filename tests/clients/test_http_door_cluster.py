@@ -3,8 +3,8 @@
 import itertools
 import unittest
 
-from broker import wait_until
-from http_door import DoorClient, DoorClusterTest, insist, login, payloads_of
+from kit.broker import wait_until
+from kit.http_door import DoorClient, DoorClusterTest, insist, login, payloads_of
 
 
 class ThreeNodes(DoorClusterTest):

@@ -13,9 +13,9 @@ import sys
 import time
 import unittest
 
-from broker import readable, wait_until
-from http_door import DoorClient, DoorClusterTest, DoorTest, insist, payloads_of
-from seeds import SEED, seeded
+from kit.broker import readable, wait_until
+from kit.http_door import DoorClient, DoorClusterTest, DoorTest, insist, payloads_of
+from kit.seeds import SEED, seeded
 
 KILLS = int(os.environ.get("GODWIT_TEST_KILLS", "0"))
 PUBLISHERS = 8

@@ -3,9 +3,9 @@
 import re
 import unittest
 
-import programs
-from broker import TOP
-from http_door import DoorTest
+from kit import programs
+from kit.broker import TOP
+from kit.http_door import DoorTest
 
 
 class Manual(DoorTest):

@@ -6,9 +6,9 @@ import unittest
 import jsonschema
 import yaml
 
-from administration import strict
-from http_door import BINARY, DoorTest
-from raw_client import RawClient
+from kit.administration import strict
+from kit.http_door import BINARY, DoorTest
+from kit.raw_client import RawClient
 
 METHODS = ("GET", "POST", "PUT", "DELETE", "PATCH")
 

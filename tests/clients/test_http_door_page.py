@@ -4,11 +4,11 @@ import http.server
 import threading
 import unittest
 
-from broker import run, table
-from http_door import BINARY, SMALL_STORE, DoorTest
+from kit.broker import run, table
+from kit.http_door import BINARY, SMALL_STORE, DoorTest
+from kit.reserved_ports import reserve_ports
+from kit.tls_broker import TlsTest, listener
 from page import WithPage
-from reserved_ports import reserve_ports
-from tls_broker import TlsTest, listener
 
 MARKUP = "<b>bold</b><script>document.title = 'ran'</script>"
 FETCH = "(url, options) => fetch(url, options).then((answer) => answer.status, () => 'blocked')"

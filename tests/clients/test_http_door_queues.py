@@ -2,8 +2,8 @@
 
 import unittest
 
-from broker import SPREAD, wait_until
-from http_door import DoorTest, payloads_of
+from kit.broker import SPREAD, wait_until
+from kit.http_door import DoorTest, payloads_of
 
 
 class Queues(DoorTest):

@@ -10,13 +10,11 @@ import ssl
 import subprocess
 import unittest
 
-import mqtt_packets as mqtt
-import tls_client
-import websocket_client
-from broker import DEADLINE_SECONDS, BrokerTest, run
-from certificates import Authority
-from matrix.servers import Mosquitto
-from raw_client import RawClient
+from clients.matrix.servers import Mosquitto
+from kit import mqtt_packets as mqtt, tls_client, websocket_client
+from kit.broker import DEADLINE_SECONDS, BrokerTest, run
+from kit.certificates import Authority
+from kit.raw_client import RawClient
 
 USERS = ("root", "anna", 'b "x" \\', "c/d", "e+", "no section")
 

@@ -2,9 +2,9 @@
 
 import os
 
-import mqtt_packets as mqtt
-from broker import BrokerTest, spread_over, table, wait_until
-from raw_client import RawClient
+from kit import mqtt_packets as mqtt
+from kit.broker import BrokerTest, spread_over, table, wait_until
+from kit.raw_client import RawClient
 
 QUOTA_EXCEEDED = 0x97
 PERSISTENT = {"clean": False, "properties": {"session_expiry_interval": 3600}}

@@ -5,10 +5,9 @@ tests/tools/test_interface.py reads the log's events from the source.
 
 import unittest
 
+import interface
 import program_interface
 from program_interface import ADD, Difference
-
-import interface  # program_interface has put tools/ on the path.
 
 
 class Interface(unittest.TestCase):

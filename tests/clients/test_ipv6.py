@@ -3,9 +3,9 @@
 import socket
 import unittest
 
-import programs
-from broker import BrokerTest
-from raw_client import RawClient
+from kit import programs
+from kit.broker import BrokerTest
+from kit.raw_client import RawClient
 
 
 def has_ipv6():

@@ -3,10 +3,10 @@
 import time
 import unittest
 
-import mqtt_packets as mqtt
-from broker import BrokerTest
-from mqtt_packets import Will
-from raw_client import RawClient
+from kit import mqtt_packets as mqtt
+from kit.broker import BrokerTest
+from kit.mqtt_packets import Will
+from kit.raw_client import RawClient
 
 KEEP_ALIVE_TIMEOUT = 0x8D
 

@@ -2,10 +2,9 @@
 
 import unittest
 
-import mqtt_packets as mqtt
-import programs
-from broker import BrokerTest
-from raw_client import RawClient
+from kit import mqtt_packets as mqtt, programs
+from kit.broker import BrokerTest
+from kit.raw_client import RawClient
 
 KEPT = {"clean": False, "properties": {"session_expiry_interval": 600}}
 

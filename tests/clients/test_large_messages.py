@@ -2,9 +2,9 @@
 
 import unittest
 
-from broker import run, table
-from broker_cluster import BrokerCluster
-from raw_client import RawClient
+from kit.broker import run, table
+from kit.broker_cluster import BrokerCluster
+from kit.raw_client import RawClient
 
 QUOTA_EXCEEDED = 0x97
 

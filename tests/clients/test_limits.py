@@ -3,10 +3,10 @@
 import time
 import unittest
 
-import mqtt_packets as mqtt
-from broker import BrokerTest, wait_until
-from broker_cluster import BrokerCluster
-from raw_client import RawClient
+from kit import mqtt_packets as mqtt
+from kit.broker import BrokerTest, wait_until
+from kit.broker_cluster import BrokerCluster
+from kit.raw_client import RawClient
 
 SECONDS_MAX = 60
 ID_NOT_VALID, QUOTA_EXCEEDED, PACKET_TOO_LARGE = 0x85, 0x97, 0x95

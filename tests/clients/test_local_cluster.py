@@ -9,14 +9,14 @@ import tempfile
 import time
 import unittest
 
-import mqtt_packets as mqtt
-from broker import TOP, program, wait_until
-from broker_cluster import BrokerCluster
-from members import MembersTest, with_settings
-from programs import Program
-from raw_client import RawClient
-from reserved_ports import HOST, reserve_row
-from small_disk import WANTS_HALF, SmallDisk
+from kit import mqtt_packets as mqtt
+from kit.broker import TOP, program, wait_until
+from kit.broker_cluster import BrokerCluster
+from kit.members import MembersTest, with_settings
+from kit.programs import Program
+from kit.raw_client import RawClient
+from kit.reserved_ports import HOST, reserve_row
+from kit.small_disk import WANTS_HALF, SmallDisk
 
 SECONDS_MAX = 60
 SUCCESS, QUOTA_EXCEEDED = 0x00, 0x97

@@ -4,10 +4,10 @@ import json
 import subprocess
 import unittest
 
-from administration import WithClients
-from broker import BrokerTest, environment, program, run
+from kit.administration import WithClients
+from kit.broker import BrokerTest, environment, program, run
+from kit.seeds import noise
 from memory_cgroup import MemoryCgroup
-from seeds import noise
 
 LIMIT = 512 << 20
 PAYLOAD = noise(128 << 10)

@@ -2,8 +2,8 @@
 
 import unittest
 
-from broker import BrokerTest
-from members import MembersTest
+from kit.broker import BrokerTest
+from kit.members import MembersTest
 
 DROPPED = "godwit_messages_dropped_total"
 

@@ -2,9 +2,9 @@
 
 import unittest
 
-from broker import program
-from members import Data, MembersTest, ids_seen_by, lose_disk
-from released import SECOND_RELEASE, release_in
+from kit.broker import program
+from kit.members import Data, MembersTest, ids_seen_by, lose_disk
+from kit.released import SECOND_RELEASE, release_in
 
 
 class Members(MembersTest):

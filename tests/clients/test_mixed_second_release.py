@@ -5,13 +5,13 @@ test_mixed_versions.py has the first release, which knows level 1 alone.
 
 import unittest
 
-from broker import program
 from golden_lists import LISTS, GoldenTest, after_a_visit
 from golden_nodes import GoldenNodes
 from golden_steering import store_access
 from golden_store import leave_unfinished
-from members import events
-from released import SECOND_RELEASE, VERSIONS, release_in
+from kit.broker import program
+from kit.members import events
+from kit.released import SECOND_RELEASE, VERSIONS, release_in
 
 STORE = f"{SECOND_RELEASE}-cluster.tar.xz"
 

@@ -2,9 +2,9 @@
 
 import unittest
 
-from broker import program, run
-from members import Data, MembersTest, address_of, ids_seen_by, lose_disk, set_aside, status_of
-from released import first_release_in
+from kit.broker import program, run
+from kit.members import Data, MembersTest, address_of, ids_seen_by, lose_disk, set_aside, status_of
+from kit.released import first_release_in
 
 
 class MixedVersions(MembersTest):

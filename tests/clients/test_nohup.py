@@ -4,9 +4,9 @@ import signal
 import subprocess
 import unittest
 
-import programs
-from broker import BrokerTest, environment, program, wait_until
-from raw_client import RawClient
+from kit import programs
+from kit.broker import BrokerTest, environment, program, wait_until
+from kit.raw_client import RawClient
 
 
 class Nohup(BrokerTest):

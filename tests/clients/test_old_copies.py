@@ -4,10 +4,10 @@ import shutil
 import time
 import unittest
 
-from broker import parse_logfmt
-from broker_cluster import BrokerCluster
-from members import copy_folder
-from raw_client import RawClient
+from kit.broker import parse_logfmt
+from kit.broker_cluster import BrokerCluster
+from kit.members import copy_folder
+from kit.raw_client import RawClient
 
 SECONDS_MAX = 60
 SMALL = '[storage]\nshards = 4\nballast_bytes = 0\n'

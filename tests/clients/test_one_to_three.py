@@ -4,11 +4,13 @@ import re
 import shutil
 import unittest
 
-import mqtt_packets as mqtt
-from members import (GROUPS, KEPT, Data, MembersTest, address_of, alone, copy_folder, ids_seen_by, put_back, votes_of,
-                     with_settings)
-from raw_client import RawClient
-from seeds import noise
+from kit import mqtt_packets as mqtt
+from kit.members import (
+    GROUPS, KEPT, Data, MembersTest, address_of, alone, copy_folder, ids_seen_by, put_back,
+    votes_of, with_settings,
+)
+from kit.raw_client import RawClient
+from kit.seeds import noise
 
 JOBS = 40
 WINDOW = 5

@@ -3,12 +3,9 @@
 import re
 import unittest
 
-import certificates
-import programs
-import tls_client
-import websocket_client as ws
-from broker import TOP, BrokerTest, run
-from raw_client import RawClient
+from kit import certificates, programs, tls_client, websocket_client as ws
+from kit.broker import TOP, BrokerTest, run
+from kit.raw_client import RawClient
 
 
 def blocks(page, language):

@@ -7,7 +7,7 @@ import subprocess
 import tempfile
 import unittest
 
-from broker import DEADLINE_SECONDS, program, run
+from kit.broker import DEADLINE_SECONDS, program, run
 
 # Each case maps a typed line to the completion of its last word.
 CASES = {

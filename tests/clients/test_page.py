@@ -2,9 +2,9 @@
 
 import unittest
 
-import mqtt_packets as mqtt
-from administration import AdminOfCluster
-from members import KEPT, address_of
+from kit import mqtt_packets as mqtt
+from kit.administration import AdminOfCluster
+from kit.members import KEPT, address_of
 from page import ROWS, WithPage
 
 STAGES = ("received", "routed", "synced", "delivered", "acknowledged", "committed")

@@ -3,9 +3,9 @@
 import unittest
 import urllib.request
 
-from broker import BrokerTest
+from kit.broker import BrokerTest
+from kit.small_disk import WANTS_HALF_AS_WORDS, SmallDisk
 from page import WithPage
-from small_disk import WANTS_HALF_AS_WORDS, SmallDisk
 
 PAGE_BYTES_MAX = 150_000
 

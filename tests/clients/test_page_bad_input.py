@@ -3,9 +3,9 @@
 import time
 import unittest
 
-import mqtt_packets as mqtt
-from administration import HOSTILE, AdminOfCluster
-from members import KEPT, address_of
+from kit import mqtt_packets as mqtt
+from kit.administration import HOSTILE, AdminOfCluster
+from kit.members import KEPT, address_of
 from page import ROWS, WithPage
 
 MARKUP = "<img src=x onerror=alert(1)>"

@@ -4,8 +4,8 @@ import base64
 import subprocess
 import unittest
 
-from broker import DEADLINE_SECONDS, BrokerTest, environment, program, run
-from raw_client import RawClient
+from kit.broker import DEADLINE_SECONDS, BrokerTest, environment, program, run
+from kit.raw_client import RawClient
 
 
 class PasswdToken(BrokerTest):

@@ -2,8 +2,8 @@
 
 import unittest
 
-from broker import BrokerTest, spread_over, wait_until
-from raw_client import RawClient
+from kit.broker import BrokerTest, spread_over, wait_until
+from kit.raw_client import RawClient
 
 
 class Placement(BrokerTest):

@@ -5,13 +5,10 @@ import struct
 import subprocess
 import unittest
 
-import mqtt_packets as mqtt
-import programs
-import tls_client
-import websocket_client as ws
-from broker import SPREAD, table, wait_until
-from raw_client import Closed, RawClient
-from tls_broker import TlsTest, listener
+from kit import mqtt_packets as mqtt, programs, tls_client, websocket_client as ws
+from kit.broker import SPREAD, table, wait_until
+from kit.raw_client import Closed, RawClient
+from kit.tls_broker import TlsTest, listener
 
 SIGNATURE = b"\r\n\r\n\x00\r\nQUIT\n"
 LOCAL, PROXIED = 0x20, 0x21

@@ -7,10 +7,10 @@ import tempfile
 import time
 import unittest
 
-import programs
-from broker import DEADLINE_SECONDS, program, run, wait_until
+from kit import programs
+from kit.broker import DEADLINE_SECONDS, program, run, wait_until
+from kit.raw_client import RawClient
 from pub_sub import PubSubTest
-from raw_client import RawClient
 
 MIB = 1 << 20
 

@@ -6,10 +6,10 @@ import subprocess
 import time
 import unittest
 
-import programs
-from broker import DEADLINE_SECONDS, program, run, wait_until
+from kit import programs
+from kit.broker import DEADLINE_SECONDS, program, run, wait_until
+from kit.reserved_ports import HOST, reserve_ports
 from pub_sub import PubSubTest
-from reserved_ports import HOST, reserve_ports
 
 
 class Endings(PubSubTest):

@@ -6,10 +6,10 @@ import socket
 import subprocess
 import unittest
 
-from broker import DEADLINE_SECONDS, program, run, table
-from certificates import Authority, openssl
+from kit.broker import DEADLINE_SECONDS, program, run, table
+from kit.certificates import Authority, openssl
+from kit.raw_client import RawClient
 from pub_sub import PubSubTest
-from raw_client import RawClient
 
 
 class Flags(PubSubTest):

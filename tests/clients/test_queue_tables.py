@@ -3,9 +3,9 @@
 import json
 import unittest
 
-from broker import BrokerTest, run, table
-from members import KEPT
-from raw_client import RawClient
+from kit.broker import BrokerTest, run, table
+from kit.members import KEPT
+from kit.raw_client import RawClient
 
 CONFIG = ('[access]\nallow_anonymous = true\nfirst_user = "archive:pw"\n[limits]\nqueue_messages_max = 20\n'
           + table("[queue]", user="archive", messages_max=25) + table("[queue]", client_id="small-*", messages_max=2))

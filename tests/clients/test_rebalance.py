@@ -6,11 +6,11 @@ import random
 import subprocess
 import unittest
 
-import mqtt_packets as mqtt
-from broker import program, readable
-from members import KEPT, MembersTest, steer, with_settings
-from raw_client import RawClient
-from reserved_ports import HOST
+from kit import mqtt_packets as mqtt
+from kit.broker import program, readable
+from kit.members import KEPT, MembersTest, steer, with_settings
+from kit.raw_client import RawClient
+from kit.reserved_ports import HOST
 
 USE_ANOTHER_SERVER, SERVER_SHUTTING_DOWN = 0x9C, 0x8B
 

@@ -2,9 +2,9 @@
 
 import unittest
 
-import mqtt_packets as mqtt
-from broker import BrokerTest, run, table
-from raw_client import RawClient
+from kit import mqtt_packets as mqtt
+from kit.broker import BrokerTest, run, table
+from kit.raw_client import RawClient
 
 
 class WithStore(BrokerTest):

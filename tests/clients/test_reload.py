@@ -4,9 +4,9 @@ import os
 import signal
 import unittest
 
-import mqtt_packets as mqtt
-from broker import SPREAD, BrokerTest, run, table, wait_until
-from raw_client import RawClient
+from kit import mqtt_packets as mqtt
+from kit.broker import SPREAD, BrokerTest, run, table, wait_until
+from kit.raw_client import RawClient
 
 BAD_CREDENTIALS, NOT_AUTHORIZED = 0x86, 0x87
 RULES = "allow everyone any #\n"

@@ -3,18 +3,17 @@
 import json
 import pathlib
 import re
-import sys
 import unittest
 
-from administration import AdminOfCluster
-from broker import TOP, program
-from members import (GROUPS, KEPT, Data, MembersTest, address_of, events, ids_seen_by, lose_disk,
-                     put_back, set_aside, status_of)
-from raw_client import RawClient
-from seeds import noise
-
-sys.path.append(str(TOP / "tests" / "bench"))
-from harness.wall_clock import WallClock  # noqa: E402
+from bench.harness.wall_clock import WallClock
+from kit.administration import AdminOfCluster
+from kit.broker import program
+from kit.members import (
+    GROUPS, KEPT, Data, MembersTest, address_of, events, ids_seen_by, lose_disk, put_back,
+    set_aside, status_of,
+)
+from kit.raw_client import RawClient
+from kit.seeds import noise
 
 # At this rate the snapshot takes at least eight seconds, and the log reports every five.
 SLOW_BYTES_PER_SECOND = 128 << 10

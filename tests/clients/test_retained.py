@@ -2,9 +2,9 @@
 
 import unittest
 
-import programs
-from broker import BrokerTest
-from raw_client import RawClient
+from kit import programs
+from kit.broker import BrokerTest
+from kit.raw_client import RawClient
 
 
 class Retained(BrokerTest):

@@ -2,10 +2,10 @@
 
 import unittest
 
-import mqtt_packets as mqtt
-from members import KEPT, MembersTest
-from raw_client import RawClient
-from reserved_ports import HOST
+from kit import mqtt_packets as mqtt
+from kit.members import KEPT, MembersTest
+from kit.raw_client import RawClient
+from kit.reserved_ports import HOST
 
 USE_ANOTHER_SERVER = 0x9C
 

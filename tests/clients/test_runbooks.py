@@ -8,8 +8,8 @@ import subprocess
 import tempfile
 import unittest
 
-from broker import BROKEN, TOP, program
-from released import first_release_in
+from kit.broker import BROKEN, TOP, program
+from kit.released import first_release_in
 
 # All processes of the script end with it.
 APART = ["unshare", "--map-root-user", "--net", "--pid", "--kill-child"]

@@ -6,10 +6,10 @@ import pathlib
 import subprocess
 import unittest
 
-import certificates
-from broker import DEADLINE_SECONDS, environment, program, run, table
-from raw_client import RawClient
-from tls_broker import OPEN, TlsTest, listener
+from kit import certificates
+from kit.broker import DEADLINE_SECONDS, environment, program, run, table
+from kit.raw_client import RawClient
+from kit.tls_broker import OPEN, TlsTest, listener
 
 ACCESS = table("access", password_file="passwords", rules_file="rules")
 

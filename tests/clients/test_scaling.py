@@ -7,11 +7,13 @@ import stat
 import subprocess
 import unittest
 
-from broker import program
-from members import (GROUPS, Data, MembersTest, address_of, events, ids_seen_by, lose_disk, status_of,
-                     steer, votes_of, with_settings)
-from reserved_ports import HOST
-from small_disk import WANTS_HALF, SmallDisk
+from kit.broker import program
+from kit.members import (
+    GROUPS, Data, MembersTest, address_of, events, ids_seen_by, lose_disk, status_of, steer,
+    votes_of, with_settings,
+)
+from kit.reserved_ports import HOST
+from kit.small_disk import WANTS_HALF, SmallDisk
 
 
 class ScalingTest(MembersTest):

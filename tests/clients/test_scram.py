@@ -1,9 +1,9 @@
 """SCRAM-SHA-256 end to end: a client proves its password without sending it, also repeatedly."""
 
-import mqtt_packets as mqtt
-from broker import BrokerTest, run
-from raw_client import RawClient
-from scram import Scram
+from kit import mqtt_packets as mqtt
+from kit.broker import BrokerTest, run
+from kit.raw_client import RawClient
+from kit.scram import Scram
 
 CONTINUE, REAUTHENTICATE = 0x18, 0x19
 BAD_CREDENTIALS, NOT_AUTHORIZED, BAD_METHOD = 0x86, 0x87, 0x8C

@@ -8,7 +8,7 @@ import time
 import unittest
 from unittest import mock
 
-from broker import DEADLINE_SECONDS, BrokerTest
+from kit.broker import DEADLINE_SECONDS, BrokerTest
 
 
 class Notifications(BrokerTest):

@@ -5,13 +5,13 @@ import struct
 import tempfile
 import unittest
 
-import mqtt_packets as mqtt
-from administration import WithClients
-from broker import wait_until
 from golden_nodes import GoldenNodes
-from members import KEPT, events, with_settings
-from raw_client import RawClient
-from released import SECOND_RELEASE, release_in
+from kit import mqtt_packets as mqtt
+from kit.administration import WithClients
+from kit.broker import wait_until
+from kit.members import KEPT, events, with_settings
+from kit.raw_client import RawClient
+from kit.released import SECOND_RELEASE, release_in
 
 NO_LOCAL = 4
 RULES = "deny everyone subscribe secret\nallow everyone any #\nallow everyone any $queue/#\n"

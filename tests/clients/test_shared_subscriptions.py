@@ -1,8 +1,8 @@
 """Shared subscriptions with common clients, over one and several I/O threads."""
 
-import programs
-from broker import BrokerTest, spread_over, wait_until
-from raw_client import RawClient
+from kit import programs
+from kit.broker import BrokerTest, spread_over, wait_until
+from kit.raw_client import RawClient
 
 MESSAGES = 60
 

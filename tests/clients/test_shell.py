@@ -6,7 +6,7 @@ import subprocess
 import tempfile
 import unittest
 
-from broker import DEADLINE_SECONDS, run
+from kit.broker import DEADLINE_SECONDS, run
 
 COMPLETE = """
 source "$1"

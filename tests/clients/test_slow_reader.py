@@ -2,9 +2,9 @@
 
 import unittest
 
-import mqtt_packets as mqtt
-from broker import BrokerTest
-from raw_client import RawClient
+from kit import mqtt_packets as mqtt
+from kit.broker import BrokerTest
+from kit.raw_client import RawClient
 
 MIB = 1 << 20
 PAYLOAD = bytes(16 * 1024)

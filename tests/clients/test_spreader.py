@@ -4,8 +4,8 @@ import gc
 import socket
 import unittest
 
-from broker import DEADLINE_SECONDS
-from spreader import HOST, Spreader
+from kit.broker import DEADLINE_SECONDS
+from kit.spreader import HOST, Spreader
 
 
 class HalfClosed(unittest.TestCase):

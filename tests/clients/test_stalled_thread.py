@@ -2,9 +2,9 @@
 
 import unittest
 
-from administration import WithClients
-from members import KEPT, MembersTest
-from paused_thread import paused_thread
+from kit.administration import WithClients
+from kit.members import KEPT, MembersTest
+from kit.paused_thread import paused_thread
 
 
 class StalledThread(WithClients, MembersTest):

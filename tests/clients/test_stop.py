@@ -3,11 +3,11 @@
 import signal
 import unittest
 
-import mqtt_packets as mqtt
-from broker import BrokerTest, spread_over
-from mqtt_packets import Will
-from raw_client import RawClient, eventually_refused
-from reserved_ports import HOST, reserve_ports
+from kit import mqtt_packets as mqtt
+from kit.broker import BrokerTest, spread_over
+from kit.mqtt_packets import Will
+from kit.raw_client import RawClient, eventually_refused
+from kit.reserved_ports import HOST, reserve_ports
 
 SERVER_SHUTTING_DOWN = 0x8B
 # With these flags a stop waits for a client as long as the test does, however slow that is.

@@ -3,9 +3,9 @@
 import time
 import unittest
 
-from broker import DEADLINE_SECONDS, BrokerTest, wait_until
-from broker_cluster import BrokerCluster
-from raw_client import RawClient
+from kit.broker import DEADLINE_SECONDS, BrokerTest, wait_until
+from kit.broker_cluster import BrokerCluster
+from kit.raw_client import RawClient
 
 KEPT = {"clean": False, "properties": {"session_expiry_interval": 600}}
 

@@ -5,7 +5,7 @@ import socket
 import tempfile
 import unittest
 
-from broker import BrokerTest, run, table
+from kit.broker import BrokerTest, run, table
 
 FREE = "127.0.0.1:0"
 

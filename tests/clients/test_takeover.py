@@ -2,9 +2,9 @@
 
 import unittest
 
-import mqtt_packets as mqtt
-from broker import BrokerTest, spread_over
-from raw_client import Closed, RawClient
+from kit import mqtt_packets as mqtt
+from kit.broker import BrokerTest, spread_over
+from kit.raw_client import Closed, RawClient
 
 SESSION_TAKEN_OVER = 0x8E
 

@@ -8,12 +8,12 @@ import urllib.request
 from prometheus_client import parser
 from prometheus_client.openmetrics import parser as open_metrics
 
-from administration import HOSTILE, AdminOfCluster, AdminOfOne
-from broker import DEADLINE_SECONDS, run, wait_until
-from certificates import Authority
-from members import KEPT, address_of
+from kit.administration import HOSTILE, AdminOfCluster, AdminOfOne
+from kit.broker import DEADLINE_SECONDS, run, wait_until
+from kit.certificates import Authority
+from kit.members import KEPT, address_of
+from kit.reserved_ports import HOST
 from otlp_collector import Collector
-from reserved_ports import HOST
 
 TRACE, PARENT = "00112233445566778899aabbccddeeff", "0123456789abcdef"
 CONTEXT = ("traceparent", f"00-{TRACE}-{PARENT}-01")

@@ -2,10 +2,9 @@
 
 import unittest
 
-import mqtt_packets as mqtt
-import programs
-from broker import BrokerTest, spread_over, wait_until
-from raw_client import RawClient
+from kit import mqtt_packets as mqtt, programs
+from kit.broker import BrokerTest, spread_over, wait_until
+from kit.raw_client import RawClient
 
 CLIENTS = 8  # Spread over both threads.
 

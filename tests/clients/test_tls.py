@@ -6,12 +6,10 @@ import subprocess
 import unittest
 import warnings
 
-import certificates
-import mqtt_packets as mqtt
-import tls_client
-from broker import DEADLINE_SECONDS, spread_over, table
-from raw_client import Closed
-from tls_broker import TLS_1_2, TLS_1_3, TlsTest, listener
+from kit import certificates, mqtt_packets as mqtt, tls_client
+from kit.broker import DEADLINE_SECONDS, spread_over, table
+from kit.raw_client import Closed
+from kit.tls_broker import TLS_1_2, TLS_1_3, TlsTest, listener
 
 MIB = 1 << 20
 SHUTTING_DOWN = 0x8B

@@ -3,12 +3,10 @@
 import pathlib
 import unittest
 
-import certificates
-import mqtt_packets as mqtt
-import tls_client
-from broker import run, spread_over, table
-from scram import Scram
-from tls_broker import TLS_1_2, TLS_1_3, TlsTest, listener
+from kit import certificates, mqtt_packets as mqtt, tls_client
+from kit.broker import run, spread_over, table
+from kit.scram import Scram
+from kit.tls_broker import TLS_1_2, TLS_1_3, TlsTest, listener
 
 BAD_CREDENTIALS, NOT_AUTHORIZED = 0x86, 0x87
 

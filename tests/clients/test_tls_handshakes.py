@@ -4,11 +4,11 @@ import ssl
 import time
 import unittest
 
-import tls_client
-from broker import DEADLINE_SECONDS, table, readable, wait_until
-from raw_client import Closed
-from seeds import noise
-from tls_broker import TLS_1_2, TLS_1_3, TlsTest, listener
+from kit import tls_client
+from kit.broker import DEADLINE_SECONDS, table, readable, wait_until
+from kit.raw_client import Closed
+from kit.seeds import noise
+from kit.tls_broker import TLS_1_2, TLS_1_3, TlsTest, listener
 
 
 class Bounds(TlsTest):

@@ -3,9 +3,9 @@
 import pathlib
 import unittest
 
-import certificates
-from broker import run, table
-from tls_broker import OPEN, TlsTest, listener
+from kit import certificates
+from kit.broker import run, table
+from kit.tls_broker import OPEN, TlsTest, listener
 
 
 class Start(TlsTest):

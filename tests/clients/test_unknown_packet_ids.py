@@ -2,9 +2,9 @@
 
 import struct
 
-import mqtt_packets as mqtt
-from administration import AdminOfOne
-from members import KEPT
+from kit import mqtt_packets as mqtt
+from kit.administration import AdminOfOne
+from kit.members import KEPT
 
 
 class UnknownPacketIds(AdminOfOne):

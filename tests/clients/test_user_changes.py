@@ -4,11 +4,11 @@ import contextlib
 import pathlib
 import unittest
 
-import mqtt_packets as mqtt
-from administration import Admin, AdminOfCluster, Problem, WithClients, make_tokens
-from broker import BrokerTest, run, table, wait_until
-from http_door import LISTENER, SMALL_STORE, DoorClient, login, payloads_of
-from members import KEPT, with_settings
+from kit import mqtt_packets as mqtt
+from kit.administration import Admin, AdminOfCluster, Problem, WithClients, make_tokens
+from kit.broker import BrokerTest, run, table, wait_until
+from kit.http_door import LISTENER, SMALL_STORE, DoorClient, login, payloads_of
+from kit.members import KEPT, with_settings
 
 PAGE = pathlib.Path(__file__).parents[2] / "docs/operations/access.md"
 OLD, NEW = "old password", "new password"

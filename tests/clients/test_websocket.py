@@ -2,14 +2,12 @@
 
 import unittest
 
-import mqtt_packets as mqtt
-import tls_client
-import websocket_client as ws
-from broker import table, wait_until
-from raw_client import Closed, RawClient
-from tls_broker import OPEN, TlsTest, listener
+from kit import mqtt_packets as mqtt, tls_client, websocket_client as ws
+from kit.broker import table, wait_until
+from kit.raw_client import Closed, RawClient
+from kit.tls_broker import OPEN, TlsTest, listener
+from kit.websocket_client import BINARY, CLOSE, PING, PONG, frame, request
 from websocket_broker import WebSocketTest
-from websocket_client import BINARY, CLOSE, PING, PONG, frame, request
 
 SHUTTING_DOWN = 0x8B
 NORMAL = 1000

@@ -2,10 +2,9 @@
 
 import unittest
 
-import mqtt_packets as mqtt
-import websocket_client as ws
+from kit import mqtt_packets as mqtt, websocket_client as ws
+from kit.websocket_client import BINARY, CLOSE, CONTINUATION, PING, PONG, TEXT, frame
 from websocket_broker import WebSocketTest
-from websocket_client import BINARY, CLOSE, CONTINUATION, PING, PONG, TEXT, frame
 
 NORMAL, PROTOCOL_ERROR, UNACCEPTABLE = 1000, 1002, 1003
 PINGREQ = mqtt.packet(mqtt.PINGREQ, 0, b"")

@@ -2,11 +2,10 @@
 
 import unittest
 
-import mqtt_packets as mqtt
-import programs
-from broker import BrokerTest
-from mqtt_packets import Will
-from raw_client import RawClient
+from kit import mqtt_packets as mqtt, programs
+from kit.broker import BrokerTest
+from kit.mqtt_packets import Will
+from kit.raw_client import RawClient
 
 # This program connects with a will, prints a line, and stays until it is killed.
 DOOMED = """

@@ -3,7 +3,7 @@
 import shutil
 import unittest
 
-from members import Data, MembersTest, address_of, copy_folder, events, ids_seen_by, put_back, set_aside
+from kit.members import Data, MembersTest, address_of, copy_folder, events, ids_seen_by, put_back, set_aside
 
 
 class WrongDisks(MembersTest):

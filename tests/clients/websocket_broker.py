@@ -1,10 +1,9 @@
 """Helpers for tests that start a broker with a WebSocket listener."""
 
-import tls_client
-import websocket_client as ws
-from broker import BrokerTest, table
-from raw_client import RawClient
-from tls_broker import OPEN
+from kit import tls_client, websocket_client as ws
+from kit.broker import BrokerTest, table
+from kit.raw_client import RawClient
+from kit.tls_broker import OPEN
 
 
 class WebSocketTest(BrokerTest):

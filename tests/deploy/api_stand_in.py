@@ -8,8 +8,8 @@ import threading
 
 import conda_tools
 import helm
-from certificates import Authority
 from chart import CHART
+from kit.certificates import Authority
 from manifest import Manifest
 
 TOKEN = "a-token"

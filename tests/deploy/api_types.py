@@ -11,7 +11,7 @@ import subprocess
 import tempfile
 import unittest
 
-from folder_lock import locked
+from kit.folder_lock import locked
 from source_tree import TOP
 
 SOURCE = pathlib.Path(__file__).resolve().parent / "schemas"

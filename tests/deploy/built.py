@@ -4,7 +4,7 @@ import pathlib
 import subprocess
 import unittest
 
-from broker import environment, program
+from kit.broker import environment, program
 
 
 def build_folder():

@@ -15,11 +15,11 @@ import tempfile
 import unittest
 
 import conda_tools
-from certificates import RSA, Authority
-from folder_lock import locked
-from kube.api import Api, Object
-from kube.processes import wait_until
-from reserved_ports import reserve_ports
+from k8s.kube.api import Api, Object
+from k8s.kube.processes import wait_until
+from kit.certificates import RSA, Authority
+from kit.folder_lock import locked
+from kit.reserved_ports import reserve_ports
 from source_tree import TOP
 
 

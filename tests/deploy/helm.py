@@ -10,7 +10,7 @@ import unittest
 
 import conda_tools
 from chart import CHART
-from folder_lock import locked
+from kit.folder_lock import locked
 from manifest import Manifest
 from source_tree import TOP
 

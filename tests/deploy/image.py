@@ -1,4 +1,3 @@
-#!/usr/bin/python3
 """Builds the image of deploy/Dockerfile, checks it alone, and runs the pods of test_manifest.py from it.
 
     ./dev image                      compiles in the image, as `docker build` does for a user
@@ -11,11 +10,10 @@ import subprocess
 import sys
 import tempfile
 
-HERE = pathlib.Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parent.parent / "tools"))
+import image_builder
+import source_tree
 
-import image_builder  # noqa: E402
-import source_tree  # noqa: E402
+HERE = pathlib.Path(__file__).resolve().parent
 
 
 def main(program: str = "") -> int:

@@ -12,9 +12,7 @@ import tarfile
 import tempfile
 import unittest
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "clients"))
-
-from broker import DEADLINE_SECONDS, wait_until  # noqa: E402
+from kit.broker import DEADLINE_SECONDS, wait_until
 
 COMPRESSED_BYTES_MAX = 60_000_000
 FIRST_USER = "GODWIT_ACCESS__FIRST_USER=ann:secret"

@@ -12,7 +12,7 @@ import signal
 import subprocess
 import tempfile
 
-from broker import DEADLINE_SECONDS, wait_until
+from kit.broker import DEADLINE_SECONDS, wait_until
 
 HERE = pathlib.Path(__file__).resolve().parent
 SYSTEM = pathlib.Path(os.environ.get("GODWIT_SYSTEM_ROOT", "/"))

@@ -1,4 +1,3 @@
-#!/usr/bin/python3
 """Builds the package from source in a chroot of another Debian release, and tries it there.
 
     tests/deploy/other_debian.py [SUITE]      trixie (Debian 13) unless told
@@ -12,10 +11,9 @@ import shutil
 import subprocess
 import sys
 
-HERE = pathlib.Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parent.parent / "tools"))
+import source_tree
 
-import source_tree  # noqa: E402
+HERE = pathlib.Path(__file__).resolve().parent
 
 # The mounts, and the processes that packages start, end with the namespaces. Packages cannot tell
 # that this is a chroot, and some would change the kernel's settings, so /proc/sys is read-only.
@@ -36,8 +34,8 @@ apt-get install -y -q --no-install-recommends lintian systemd adduser curl procp
   python3-paho-mqtt mosquitto-clients
 lintian --fail-on error,warning build/deb/*.changes
 dpkg-deb --extract build/deb/godwit_*.deb build/unpacked
-cd tests/clients
-GODWIT_BIN=/source/build/unpacked/usr/bin/godwit python3 -m unittest \\
+export GODWIT_BIN=/source/build/unpacked/usr/bin/godwit
+PYTHONPATH=tests/clients ./dev python -m unittest \\
   test_golden_store test_golden_filling test_golden_backup \\
   test_golden_files test_configuration test_pub_sub test_kept_sessions
 """

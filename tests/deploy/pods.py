@@ -14,7 +14,7 @@ import signal
 import subprocess
 import time
 
-from broker import wait_until
+from kit.broker import wait_until
 from manifest import Manifest
 
 READY_SECONDS = 60

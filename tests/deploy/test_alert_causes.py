@@ -14,17 +14,16 @@ import signal
 import time
 import unittest
 
-from watched_cluster import WatchedCluster, certified, panels
-
-import mqtt_packets as mqtt
-from broker import run
-from certificates import Authority
-from members import KEPT, SHARDS, Data, alone, copy_folder, lose_disk
-from paused_thread import paused_thread
+from clients.test_old_copies import committed_at_others
+from kit import mqtt_packets as mqtt
+from kit.broker import run
+from kit.certificates import Authority
+from kit.members import KEPT, SHARDS, Data, alone, copy_folder, lose_disk
+from kit.paused_thread import paused_thread
+from kit.raw_client import RawClient
+from kit.small_disk import SmallDisk
 from prometheus import rules
-from raw_client import RawClient
-from small_disk import SmallDisk
-from test_old_copies import committed_at_others
+from watched_cluster import WatchedCluster, certified, panels
 
 TILES = dict(panels("stat"))
 # These tiles judge the machine, which is slow and shared in tests.

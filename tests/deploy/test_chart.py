@@ -4,24 +4,21 @@ import copy
 import json
 import pathlib
 import re
-import sys
 import tempfile
 import tomllib
 import unittest
 
 import yaml
 
+import api_types
+import chart
+import chart_values
+import helm
+import release
+from manifest import Manifest
+
 HERE = pathlib.Path(__file__).resolve().parent
 TOP = HERE.parent.parent
-sys.path[:0] = [str(HERE), str(TOP / "tools"), str(TOP / "tests" / "clients")]
-
-import api_types  # noqa: E402
-import chart  # noqa: E402
-import chart_values  # noqa: E402
-import helm  # noqa: E402
-import release  # noqa: E402
-from manifest import Manifest  # noqa: E402
-
 EVERY_VALUE = (HERE / "every_value.yaml").read_text()
 PRODUCTION = (chart.CHART / "examples" / "production.yaml").read_text()
 ODD_NAMES = ("n", "on", "1e3", "a.b", "a-b", "x" * 53, "x" * 52 + "y")

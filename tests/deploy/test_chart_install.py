@@ -4,16 +4,11 @@ import os
 import pathlib
 import re
 import subprocess
-import sys
 import tempfile
 import unittest
 
-HERE = pathlib.Path(__file__).resolve().parent
-TOP = HERE.parent.parent
-sys.path[:0] = [str(HERE), str(TOP / "tools"), str(TOP / "tests" / "clients")]
-
-import helm  # noqa: E402
-from api_stand_in import ApiStandIn  # noqa: E402
+import helm
+from api_stand_in import ApiStandIn
 
 
 class Installation(unittest.TestCase):

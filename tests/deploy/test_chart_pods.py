@@ -6,21 +6,16 @@ import pathlib
 import re
 import shlex
 import subprocess
-import sys
 import tempfile
 import unittest
 
-HERE = pathlib.Path(__file__).resolve().parent
-TOP = HERE.parent.parent
-sys.path[:0] = [str(HERE), str(TOP / "tools"), str(TOP / "tests" / "clients")]
-
-from api_stand_in import ApiStandIn  # noqa: E402
-from broker import DEADLINE_SECONDS, program  # noqa: E402
-from built import output_of  # noqa: E402
-from certificates import Authority  # noqa: E402
-from chart import CHART  # noqa: E402
-from manifest import variables_of  # noqa: E402
-from pods import Pods, why_not  # noqa: E402
+from api_stand_in import ApiStandIn
+from built import output_of
+from chart import CHART
+from kit.broker import DEADLINE_SECONDS, program
+from kit.certificates import Authority
+from manifest import variables_of
+from pods import Pods, why_not
 
 SMALL = """
 preStopSeconds: 0

@@ -3,20 +3,14 @@
 import concurrent.futures
 import itertools
 import json
-import pathlib
 import re
-import sys
 import unittest
 
-HERE = pathlib.Path(__file__).resolve().parent
-TOP = HERE.parent.parent
-sys.path[:0] = [str(HERE), str(TOP / "tools"), str(TOP / "tests" / "clients"), str(TOP / "tests" / "k8s")]
-
-import helm  # noqa: E402
-from broker import wait_until  # noqa: E402
-from chart import CHART  # noqa: E402
-from control_plane import ControlPlane  # noqa: E402
-from kube.api import is_ready  # noqa: E402
+import helm
+from chart import CHART
+from control_plane import ControlPlane
+from k8s.kube.api import is_ready
+from kit.broker import wait_until
 
 PODS = "/api/v1/namespaces/mq/pods"
 SETS = "/apis/apps/v1/namespaces/mq/statefulsets"

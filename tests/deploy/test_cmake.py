@@ -3,16 +3,14 @@
 import json
 import pathlib
 import subprocess
-import sys
 import tempfile
 import unittest
 
+from built import build_folder, output_of
+from kit.broker import environment, program
+
 HERE = pathlib.Path(__file__).resolve().parent
 TOP = HERE.parent.parent
-sys.path[:0] = [str(HERE), str(TOP / "tests" / "clients")]
-
-from broker import environment, program  # noqa: E402
-from built import build_folder, output_of  # noqa: E402
 
 
 class InFolder(unittest.TestCase):

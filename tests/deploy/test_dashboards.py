@@ -5,12 +5,12 @@ import sys
 import time
 import unittest
 
+from kit.broker import run
 from watched_cluster import DASHBOARDS, TOP, WatchedCluster, instance_of, panels
 
 sys.path.append(str(TOP / "deploy" / "grafana" / "source"))
 
 import generate  # noqa: E402
-from broker import run  # noqa: E402
 
 # Plots of reasons leave out values of 0, so only a query without that filter shows a missing metric.
 ONLY_POSITIVE = " > 0"

@@ -1,14 +1,10 @@
 """Tests the image where docker or podman works. `./dev image` tests it anywhere."""
 
 import os
-import pathlib
-import sys
 import unittest
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
-
-import image  # noqa: E402
-import image_builder  # noqa: E402
+import image
+import image_builder
 
 
 class Image(unittest.TestCase):

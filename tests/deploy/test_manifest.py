@@ -5,20 +5,17 @@ import os
 import pathlib
 import secrets
 import subprocess
-import sys
 import tempfile
 import time
 import unittest
 
+from kit.broker import program
+from kit.certificates import CLIENT, SERVER, Authority
+from manifest import Manifest
+from pods import READY_SECONDS, Pods, why_not
+
 HERE = pathlib.Path(__file__).resolve().parent
 TOP = HERE.parent.parent
-sys.path.insert(0, str(HERE))
-sys.path.insert(0, str(TOP / "tests" / "clients"))
-
-from broker import program  # noqa: E402
-from certificates import CLIENT, SERVER, Authority  # noqa: E402
-from manifest import Manifest  # noqa: E402
-from pods import READY_SECONDS, Pods, why_not  # noqa: E402
 
 
 def make_secrets(folder: pathlib.Path) -> dict:

@@ -6,20 +6,17 @@ import os
 import pathlib
 import re
 import shutil
-import sys
 import tempfile
 import unittest
 
+import changelog
+import machine
+from built import build_folder, output_of
+from kit.broker import wait_until
+from kit.released import first_release
+
 HERE = pathlib.Path(__file__).resolve().parent
 TOP = HERE.parent.parent
-sys.path[:0] = [str(HERE), str(TOP / "tests" / "clients"), str(TOP / "tools")]
-
-import changelog  # noqa: E402
-import machine  # noqa: E402
-from broker import wait_until  # noqa: E402
-from built import build_folder, output_of  # noqa: E402
-from released import first_release  # noqa: E402
-
 CONFIG = "/etc/godwit/godwit.toml"
 LOGIN = "-u alice -P secret"
 QUICK = {"DEB_BUILD_OPTIONS": "noautodbgsym", "DPKG_DEB_COMPRESSOR_LEVEL": "0"}

@@ -5,21 +5,18 @@ import pathlib
 import re
 import shutil
 import subprocess
-import sys
 import tempfile
 import time
 import unittest
 
+from kit.broker import DEADLINE_SECONDS, environment, program
+from kit.certificates import CLIENT, SERVER, Authority
+from kit.members import NODES, SMALL, LocalCluster, MembersTest, Ports, log_of, with_settings
+from kit.raw_client import RawClient
+from kit.reserved_ports import HOST, reserve_ports
+from prometheus import Prometheus, shortened
+
 TOP = pathlib.Path(__file__).resolve().parents[2]
-sys.path.append(str(TOP / "tests" / "clients"))
-
-from broker import DEADLINE_SECONDS, environment, program  # noqa: E402
-from certificates import CLIENT, SERVER, Authority  # noqa: E402
-from members import NODES, SMALL, LocalCluster, MembersTest, Ports, log_of, with_settings  # noqa: E402
-from prometheus import Prometheus, shortened  # noqa: E402
-from raw_client import RawClient  # noqa: E402
-from reserved_ports import HOST, reserve_ports  # noqa: E402
-
 DASHBOARDS = {board["uid"]: board for board in
               (json.loads(path.read_text()) for path in sorted((TOP / "deploy" / "grafana").glob("*.json")))}
 # A cause has to pass through the nodes, a scrape and two evaluations, and a range has to forget it.

@@ -2,25 +2,10 @@
 
 import dataclasses
 
-import clock
-import damage
-import disk_error
-import expiry
-import failing_calls
-import full_disk
-import kill9
-import memory
-import pause
-import power
-import queue_limits
-import queues
-import recovery
-import retained
-import slow_disk
-import stalled
-import steps
-import stop
-import three_nodes
+from faults import (
+    clock, damage, disk_error, expiry, failing_calls, full_disk, kill9, memory, pause, power,
+    queue_limits, queues, recovery, retained, slow_disk, stalled, steps, stop, three_nodes,
+)
 
 
 @dataclasses.dataclass(frozen=True)

@@ -5,11 +5,11 @@ import dataclasses
 import pathlib
 import time
 
-from cycle import Cycle, judged
-from harness.wall_clock import TIMES, WallClock
-from kill9 import LOAD_LASTS
-from scene import Scene
-from story import READY_SECONDS, Story
+from bench.harness.wall_clock import TIMES, WallClock
+from faults.cycle import Cycle, judged
+from faults.kill9 import LOAD_LASTS
+from faults.scene import Scene
+from faults.story import READY_SECONDS, Story
 
 # The broker runs this long with each setting of the clock.
 EACH_SECONDS = 0.5

@@ -3,7 +3,7 @@
 import contextlib
 import dataclasses
 
-from harness import measure
+from bench.harness import measure
 
 # A fault proves nothing if fewer publishes are unacknowledged.
 IN_FLIGHT_LEAST = 100

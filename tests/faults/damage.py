@@ -12,12 +12,12 @@ import shutil
 import subprocess
 import tempfile
 
-from cycle import Cycle, judged
-from disk_error import EXIT_DISK, EXIT_REFUSED
-from harness.broker import BrokerFailed, environment
-from kill9 import LOAD_LASTS
-from scene import Scene
-from story import READY_SECONDS, Story
+from bench.harness.broker import BrokerFailed, environment
+from faults.cycle import Cycle, judged
+from faults.disk_error import EXIT_DISK, EXIT_REFUSED
+from faults.kill9 import LOAD_LASTS
+from faults.scene import Scene
+from faults.story import READY_SECONDS, Story
 
 EXIT_SHARDS = 1  # A shard could not read what it needs, and the broker ends.
 WRONG = "WRONG:"

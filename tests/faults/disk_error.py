@@ -6,9 +6,9 @@ import resource
 import subprocess
 import time
 
-from harness.broker import BrokerFailed
-from kill9 import NEVER
-from power import ForgetfulDisk, PowerLoss
+from bench.harness.broker import BrokerFailed
+from faults.kill9 import NEVER
+from faults.power import ForgetfulDisk, PowerLoss
 
 # The manual documents these exit statuses.
 EXIT_REFUSED = 2

@@ -15,7 +15,7 @@ import sys
 import tempfile
 import time
 
-from harness.durable import MEMORY
+from bench.harness.durable import MEMORY
 
 CLONE_NEWNS = 0x00020000
 MS_REC, MS_PRIVATE = 0x4000, 0x40000

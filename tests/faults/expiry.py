@@ -4,12 +4,12 @@ Other clients must not wait for this, and sessions that last longer must stay in
 import math
 import time
 
-from cycle import Cycle, judged
-from harness import measure
-from kill9 import LOAD_LASTS
-from scene import Scene
-from steps import connected
-from story import READY_SECONDS, Story
+from bench.harness import measure
+from faults.cycle import Cycle, judged
+from faults.kill9 import LOAD_LASTS
+from faults.scene import Scene
+from faults.steps import connected
+from faults.story import READY_SECONDS, Story
 
 # The test can create this many sessions in a second, with their messages.
 MADE_EACH_SECOND = 2000

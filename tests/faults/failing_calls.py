@@ -12,14 +12,14 @@ import struct
 import tempfile
 import time
 
-from cycle import Cycle, judged
-from disk_error import EXIT_DISK, EXIT_REFUSED
-from harness.broker import BrokerFailed
-from harness.durable import MEMORY
-from kill9 import LOAD_LASTS
-from power import PowerLoss
-from scene import Scene
-from story import READY_SECONDS
+from bench.harness.broker import BrokerFailed
+from bench.harness.durable import MEMORY
+from faults.cycle import Cycle, judged
+from faults.disk_error import EXIT_DISK, EXIT_REFUSED
+from faults.kill9 import LOAD_LASTS
+from faults.power import PowerLoss
+from faults.scene import Scene
+from faults.story import READY_SECONDS
 
 LIBRARY = "failing_calls.so"
 KINDS = ("any", "write", "sync", "name", "send")  # The order is that of failing_calls.cc.

@@ -8,11 +8,11 @@ import contextlib
 import os
 import pathlib
 
-from cycle import Cycle, judged
-from disk_error import ended_by_disk
-from disks import Ext4
-from scene import Scene
-from story import READY_SECONDS, Story
+from faults.cycle import Cycle, judged
+from faults.disk_error import ended_by_disk
+from faults.disks import Ext4
+from faults.scene import Scene
+from faults.story import READY_SECONDS, Story
 
 MIB = 1024 * 1024
 LOAD_LASTS = (0.2, 0.5)

@@ -2,9 +2,9 @@
 
 import time
 
-from cycle import Cycle, judged
-from scene import Scene
-from story import READY_SECONDS, Story
+from faults.cycle import Cycle, judged
+from faults.scene import Scene
+from faults.story import READY_SECONDS, Story
 
 # These ranges are the seconds from the first publish to the kill. By then, every effect of a
 # publish has occurred many times. Only the state of sessions is written later, about once a second.

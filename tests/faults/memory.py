@@ -3,9 +3,9 @@
 import resource
 import time
 
-from harness import procfs
-from harness.broker import BrokerFailed
-from kill9 import NEVER, Kill9
+from bench.harness import procfs
+from bench.harness.broker import BrokerFailed
+from faults.kill9 import NEVER, Kill9
 
 ENDS_SECONDS = 20
 

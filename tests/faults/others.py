@@ -1,7 +1,7 @@
 """Measures clients that a fault does not concern. They must hardly notice the fault."""
 
-from harness import measure
-from scene import Scene
+from bench.harness import measure
+from faults.scene import Scene
 
 P99_TIMES_MAX = 2
 # Other work on the machine only adds time, so the best of several tries shows the broker's share.

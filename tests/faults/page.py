@@ -2,8 +2,8 @@
 
 import pathlib
 
-import catalogue
-from marks import line, replaced
+from faults import catalogue
+from faults.marks import line, replaced
 
 TOP = pathlib.Path(__file__).resolve().parent.parent.parent
 COUNTS = TOP / "tests" / "faults" / "counts.json"

@@ -5,10 +5,10 @@ import os
 import signal
 import time
 
-from cycle import Cycle, judged
-from kill9 import LOAD_LASTS
-from scene import LOAD_SECONDS_MAX, Scene
-from story import Story
+from faults.cycle import Cycle, judged
+from faults.kill9 import LOAD_LASTS
+from faults.scene import LOAD_SECONDS_MAX, Scene
+from faults.story import Story
 
 
 class Pause(Story):

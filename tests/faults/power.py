@@ -6,9 +6,9 @@ import pathlib
 import signal
 import time
 
-from disks import Ext4, FaultyDisk
-from harness import procfs
-from kill9 import Kill9
+from bench.harness import procfs
+from faults.disks import Ext4, FaultyDisk
+from faults.kill9 import Kill9
 
 STOPPED_OR_IN_THE_KERNEL = "TtD"
 

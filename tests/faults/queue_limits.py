@@ -4,12 +4,11 @@ order, even if the broker dies meanwhile. The count of dropped messages must be 
 import concurrent.futures
 import urllib.request
 
-from cycle import Cycle
-from scene import Scene
-from steps import MESSAGES, STEPS, Publisher, connected, mqtt
-from story import READY_SECONDS, Story
-
-from metrics_page import sum_of  # It is in tests/clients, which `steps` adds to the path.
+from faults.cycle import Cycle
+from faults.scene import Scene
+from faults.steps import MESSAGES, STEPS, Publisher, connected, mqtt
+from faults.story import READY_SECONDS, Story
+from kit.metrics_page import sum_of
 
 LIMIT = 50  # The limit is below the number of messages of one publisher.
 LATER = 20

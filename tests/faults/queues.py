@@ -3,10 +3,10 @@ fetch everything. Then the disk space must be free again."""
 
 import time
 
-from cycle import Cycle, judged
-from harness.durable import disk_bytes
-from scene import Scene
-from story import READY_SECONDS, Story
+from bench.harness.durable import disk_bytes
+from faults.cycle import Cycle, judged
+from faults.scene import Scene
+from faults.story import READY_SECONDS, Story
 
 LOAD_LASTS = (8, 9)
 LEFT_SHARE_MAX = 0.1

@@ -3,11 +3,11 @@ its directory must not have grown with every kill."""
 
 import time
 
-from cycle import Cycle, judged
-from harness.durable import disk_bytes
-from kill9 import LOAD_LASTS
-from scene import Scene
-from story import READY_SECONDS, Story
+from bench.harness.durable import disk_bytes
+from faults.cycle import Cycle, judged
+from faults.kill9 import LOAD_LASTS
+from faults.scene import Scene
+from faults.story import READY_SECONDS, Story
 
 # The kill comes after this share of a start's duration, so some kills come after the start.
 AFTER_SHARE = (0.0, 1.3)

@@ -1,12 +1,12 @@
 """Many subscribers fetch all retained messages at once. Each must get them all, other clients must
 hardly notice, and the broker must need little memory."""
 
-import others
-from cycle import Cycle, judged
-from harness import measure, procfs
-from kill9 import LOAD_LASTS
-from scene import Scene
-from story import READY_SECONDS, Story
+from bench.harness import measure, procfs
+from faults import others
+from faults.cycle import Cycle, judged
+from faults.kill9 import LOAD_LASTS
+from faults.scene import Scene
+from faults.story import READY_SECONDS, Story
 
 MIB = 1024 * 1024
 GROWS_BYTES_EACH_MAX = 2 * MIB  # Limit per subscriber: twice what may wait for its socket.

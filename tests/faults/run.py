@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Injects faults into a running broker and checks that it keeps its guarantees.
 
   run.py                  every row of the catalogue with its usual number of cycles
@@ -18,17 +17,9 @@ import signal
 import sys
 import time
 
-HERE = pathlib.Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE))
-sys.path.append(str(HERE.parent / "clients"))
-
-import story  # noqa: E402  It also finds the harness of the bench.
-import catalogue  # noqa: E402
-import counts  # noqa: E402
-import cycle  # noqa: E402
-import page  # noqa: E402
-from harness import programs, settings  # noqa: E402
-from seeds import seed_of_a_search  # noqa: E402
+from bench.harness import programs, settings
+from faults import catalogue, counts, cycle, page, story
+from kit.seeds import seed_of_a_search
 
 EVIDENCE = story.TOP / "build" / "faults"
 

@@ -11,7 +11,7 @@ import json
 import random
 import time
 
-from harness import durable, measure
+from bench.harness import durable, measure
 
 LOAD_SECONDS_MAX = 30
 EVENT_SECONDS = 20

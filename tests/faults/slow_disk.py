@@ -4,13 +4,13 @@ the disk are served as usual."""
 import contextlib
 import time
 
-import others
-from cycle import Cycle, judged
-from disks import Ext4, FaultyDisk
-from harness import measure, procfs
-from kill9 import LOAD_LASTS
-from scene import Scene
-from story import Story
+from bench.harness import measure, procfs
+from faults import others
+from faults.cycle import Cycle, judged
+from faults.disks import Ext4, FaultyDisk
+from faults.kill9 import LOAD_LASTS
+from faults.scene import Scene
+from faults.story import Story
 
 MIB = 1024 * 1024
 # Publishers are much faster than this disk, but their messages must not pile up in memory.

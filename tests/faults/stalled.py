@@ -9,13 +9,13 @@ import os
 import pathlib
 import signal
 
-import others
-from cycle import Cycle, judged
-from disks import Ext4, NoDisk
-from harness import measure
-from kill9 import LOAD_LASTS
-from scene import Scene
-from story import Story
+from bench.harness import measure
+from faults import others
+from faults.cycle import Cycle, judged
+from faults.disks import Ext4, NoDisk
+from faults.kill9 import LOAD_LASTS
+from faults.scene import Scene
+from faults.story import Story
 
 MIB = 1024 * 1024
 MEMORY = pathlib.Path("/sys/fs/cgroup/memory")

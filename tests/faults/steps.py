@@ -1,15 +1,11 @@
 """The broker dies between two steps of the QoS 2 exchange, with the publisher or the subscriber,
 for a hundred messages at once. Each message must arrive exactly once."""
 
-import sys
-
-from cycle import Cycle
-from scene import Scene
-from story import READY_SECONDS, TOP, Story
-
-sys.path.append(str(TOP / "tests" / "clients"))
-import mqtt_packets as mqtt  # noqa: E402
-from raw_client import RawClient  # noqa: E402
+from faults.cycle import Cycle
+from faults.scene import Scene
+from faults.story import READY_SECONDS, Story
+from kit import mqtt_packets as mqtt
+from kit.raw_client import RawClient
 
 MESSAGES = range(1, 101)  # Each number is a message's packet id and its payload.
 STEPS = ("PUBLISH", "PUBREC", "PUBREL", "PUBCOMP")

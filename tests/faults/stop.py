@@ -2,8 +2,8 @@
 
 import time
 
-from harness.broker import BrokerFailed
-from kill9 import NEVER, Kill9
+from bench.harness.broker import BrokerFailed
+from faults.kill9 import NEVER, Kill9
 
 STOPS_SECONDS = 10
 

@@ -8,17 +8,14 @@ import contextlib
 import pathlib
 import random
 import shutil
-import sys
+
+from bench.harness import durable, measure
+from bench.harness.broker import Broker, BrokerFailed, PortSource
+from faults import scene
+from faults.cycle import Cycle
+from faults.disks import Ext4, NoDisk
 
 TOP = pathlib.Path(__file__).resolve().parent.parent.parent
-sys.path.insert(0, str(TOP / "tests" / "bench"))
-
-import scene  # noqa: E402
-from cycle import Cycle  # noqa: E402
-from disks import Ext4, NoDisk  # noqa: E402
-from harness import durable, measure  # noqa: E402
-from harness.broker import Broker, BrokerFailed, PortSource  # noqa: E402
-
 READY_SECONDS = 120
 
 

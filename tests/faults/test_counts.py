@@ -2,20 +2,11 @@
 
 import concurrent.futures
 import pathlib
-import sys
 import tempfile
 import types
 import unittest
 
-HERE = pathlib.Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE))
-
-import story  # noqa: E402, F401  It finds the harness of the bench.
-import catalogue  # noqa: E402
-import counts  # noqa: E402
-import cycle  # noqa: E402
-import marks  # noqa: E402
-import page  # noqa: E402
+from faults import catalogue, counts, cycle, marks, page
 
 
 def one(in_flight=500, **more):

@@ -2,26 +2,15 @@
 
 import concurrent.futures
 import os
-import pathlib
 import shutil
-import sys
 import time
 import unittest
 
-HERE = pathlib.Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE))
-sys.path.append(str(HERE.parent / "clients"))
-
-import story  # noqa: E402, F401  It finds the harness of the bench.
-import catalogue  # noqa: E402
-import cycle  # noqa: E402
-import kill9  # noqa: E402
-import power  # noqa: E402
-import scene  # noqa: E402
-from disks import Ext4, NoDisk  # noqa: E402
-from harness import durable, measure, programs, settings  # noqa: E402
-from harness.broker import Broker, PortSource  # noqa: E402
-from seeds import SEED, seeded  # noqa: E402
+from bench.harness import durable, measure, programs, settings
+from bench.harness.broker import Broker, PortSource
+from faults import catalogue, cycle, kill9, power, scene
+from faults.disks import Ext4, NoDisk
+from kit.seeds import SEED, seeded
 
 BROKERS = settings.load(programs.BENCH / "bench.toml").brokers
 GODWIT = programs.find_godwit(os.environ.get("GODWIT_BIN"))

@@ -1,20 +1,12 @@
 """Tests that all session state that a client can see is the same after a kill."""
 
 import os
-import pathlib
-import sys
 import unittest
 
-HERE = pathlib.Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE))
-
-from story import TOP  # It also finds the harness of the bench.  # noqa: E402
-from harness import programs, settings  # noqa: E402
-from harness.broker import Broker, PortSource  # noqa: E402
-
-sys.path.append(str(TOP / "tests" / "clients"))
-import mqtt_packets as mqtt  # noqa: E402
-from raw_client import RawClient  # noqa: E402
+from bench.harness import programs, settings
+from bench.harness.broker import Broker, PortSource
+from kit import mqtt_packets as mqtt
+from kit.raw_client import RawClient
 
 GODWIT = programs.find_godwit(os.environ.get("GODWIT_BIN"))
 KEPT = {"clean": False, "properties": {"session_expiry_interval": 600}}

@@ -3,11 +3,11 @@
 import contextlib
 import time
 
-from cycle import Cycle, judged
-from kill9 import LOAD_LASTS
-from scene import Scene
-from story import Story, durable
-from harness.cluster import Cluster
+from bench.harness.cluster import Cluster
+from faults.cycle import Cycle, judged
+from faults.kill9 import LOAD_LASTS
+from faults.scene import Scene
+from faults.story import Story, durable
 
 # A lost node owns its sessions until its lease expires, and an election may come first.
 BACK_SECONDS = 10

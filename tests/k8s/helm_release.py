@@ -4,9 +4,9 @@ import json
 import shlex
 import urllib.request
 
-from kube.api import Object, is_ready
-from kube.cluster import Cluster
-from kube.processes import run, wait_until
+from k8s.kube.api import Object, is_ready
+from k8s.kube.cluster import Cluster
+from k8s.kube.processes import run, wait_until
 from source_tree import TOP
 
 CHART = TOP / "deploy" / "helm"

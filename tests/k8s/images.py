@@ -11,8 +11,8 @@ from collections.abc import Callable
 
 import image_builder
 from helm_release import CURRENT, PREVIOUS, REPOSITORY
-from kube.machine import PAUSE_IMAGE
-from released import first_release_in
+from k8s.kube.machine import PAUSE_IMAGE
+from kit.released import first_release_in
 from source_tree import TOP
 
 PLACE = TOP / "build" / "k8s" / "images"

@@ -5,11 +5,11 @@ import re
 import secrets
 import unittest
 
-from attack import THIEF, user_file
-from certificates import CLIENT, SERVER, Authority
+from checker.attack import THIEF, user_file
 from helm_release import CHART, CURRENT, PREVIOUS, REPOSITORY, VALUES, Release, flags_of, ids_of
-from kube.processes import Failed, run, wait_until
-from released import FIRST_RELEASE
+from k8s.kube.processes import Failed, run, wait_until
+from kit.certificates import CLIENT, SERVER, Authority
+from kit.released import FIRST_RELEASE
 from source_tree import TOP
 
 FIRST_USER = ("-u", "admin", "--password-file", "/credentials/password")

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Runs the chart and the image on a real Kubernetes, which it starts on this machine.
 
   ./dev k8s                       everything once
@@ -20,20 +19,18 @@ import sys
 import tempfile
 import unittest
 
+import images
+import installations
+import totals
+from checker.attack import Programs
+from faults import counts
+from k8s.kube import sandbox
+from k8s.kube.cluster import Cluster, why_not
+from stories import STORIES
+from trial import Trial
+
 HERE = pathlib.Path(__file__).resolve().parent
 TOP = HERE.parent.parent
-sys.path += [str(TOP / one) for one in ("tools", "tests/checker", "tests/faults", "tests/bench", "tests/clients")]
-
-import counts  # noqa: E402
-import images  # noqa: E402
-import installations  # noqa: E402
-import totals  # noqa: E402
-from attack import Programs  # noqa: E402
-from kube import sandbox  # noqa: E402
-from kube.cluster import Cluster, why_not  # noqa: E402
-from stories import STORIES  # noqa: E402
-from trial import Trial  # noqa: E402
-
 GROUPS = ["chart", *dict.fromkeys(story.group for story in STORIES)]
 NAMES = list(dict.fromkeys([*GROUPS, *(story.name for story in STORIES), "shell"]))
 TIMES_A_RELEASE_MAX = 5

@@ -9,9 +9,9 @@ import time
 from collections.abc import Callable
 
 from helm_release import CURRENT, PREVIOUS, Release, ids_of, page_of
-from kube import network
-from kube.api import Object
-from kube.processes import Failed, run, wait_until
+from k8s.kube import network
+from k8s.kube.api import Object
+from k8s.kube.processes import Failed, run, wait_until
 
 PARTITION_SECONDS = 60
 

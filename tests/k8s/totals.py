@@ -1,8 +1,8 @@
 """Adds up the trials, and writes the table of docs/operations/kubernetes.md."""
 
-import counts
-import record
-from marks import line, replaced
+from checker import record
+from faults import counts
+from faults.marks import line, replaced
 from source_tree import TOP
 from stories import STORIES
 from trial import Trial

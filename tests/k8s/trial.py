@@ -6,11 +6,11 @@ import random
 import shutil
 import time
 
-from attack import CALM_SECONDS, HURRY_SECONDS, THIEF, Programs, user_file
-from crowd import Crowd, CrowdFailed, Judgement
+from checker.attack import CALM_SECONDS, HURRY_SECONDS, THIEF, Programs, user_file
+from checker.crowd import Crowd, CrowdFailed, Judgement
 from helm_release import Release
-from kube.cluster import Cluster
-from kube.processes import Failed
+from k8s.kube.cluster import Cluster
+from k8s.kube.processes import Failed
 from stories import Scene, Story
 
 PODS_MAX = 5

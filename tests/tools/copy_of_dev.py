@@ -34,7 +34,7 @@ class CopyOfDev(PlantedTree):
         self.write(".gitignore", "/build/\n")
         self.write("deploy/packages.txt", "[build]\nbash\n")
         self.write("tests/allowed_skips.toml")
-        self.write("tests/clients/released.py")
+        self.write("tests/kit/released.py")
 
     def plan(self, *tables):
         self.write("tests/stages.toml", "".join(tables))

@@ -3,13 +3,10 @@
 import os
 import pathlib
 import shutil
-import sys
 import tempfile
 import textwrap
 import unittest
 import unittest.mock
-
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "tools"))
 
 
 class PlantedTree(unittest.TestCase):

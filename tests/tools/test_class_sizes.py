@@ -2,8 +2,6 @@
 
 import unittest
 
-import planted_tree  # noqa: F401 (puts the tools on the path)
-
 import class_sizes
 
 HEADER = """

@@ -1,12 +1,10 @@
 """Tests the tool that finds which tests cover each statement of the standard."""
 
 import pathlib
-import sys
 import tempfile
 import unittest
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "tools"))
-import conformance  # noqa: E402
+import conformance
 
 CPP = """
 // MQTT-1.0.0-1: for the whole file.

@@ -1,12 +1,9 @@
 """tools/coverage.py: lines are counted once, wherever they ran."""
 
 import pathlib
-import sys
 import unittest
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent.parent / "tools"))
-
-import coverage  # noqa: E402
+import coverage
 
 TOP = pathlib.Path("/planted")
 

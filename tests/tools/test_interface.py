@@ -7,8 +7,6 @@ import pathlib
 import tempfile
 import unittest
 
-import planted_tree  # noqa: F401  (finds tools/)
-
 import interface
 from interface import ADD_EVENTS, LISTS, LOG_EVENTS, Difference
 

@@ -6,9 +6,7 @@ import sys
 import tempfile
 import unittest
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "model"))
-
-import mutants  # noqa: E402
+from model import mutants
 
 
 class Mutants(unittest.TestCase):

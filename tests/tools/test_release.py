@@ -7,12 +7,10 @@ import sys
 import tempfile
 import unittest
 
+import changelog
+import release
+
 TOP = pathlib.Path(__file__).resolve().parent.parent.parent
-sys.path.insert(0, str(TOP / "tools"))
-
-import changelog  # noqa: E402
-import release  # noqa: E402
-
 OLD = "## 0.9.0 - 2030-01-31\n\n- old\n"
 NEXT = "## Unreleased\n\n- new ([docs/a.md](docs/a.md))\n"
 

@@ -24,10 +24,11 @@ check_shell() {
       deploy/helm/files/*.sh tests/k8s/kube/*.sh
 }
 
-# flake8 looks for mistakes in all Python and leaves its layout alone. mypy reads the tools.
+# flake8 looks for mistakes in all Python and leaves its layout alone. mypy reads the tools, which
+# it must not find on the path: it would take them for libraries, and hide their errors.
 check_python() {
   files_like '*.py' | xargs -r -d '\n' "$PYTHON" -m flake8 --select=F,E7,E9,W6 &&
-    "$PYTHON" -m mypy --cache-dir=build/mypy --no-error-summary tools
+    env -u PYTHONPATH "$PYTHON" -m mypy --cache-dir=build/mypy --no-error-summary tools
 }
 
 # With the headers that are made of schemas.

@@ -50,9 +50,9 @@ verb_deep() {
   step "simulator: an hour" "./dev sim --seed N tells the run" deep_sim
   step "faults: half an hour" "$FAULTS_HINT" faults --hours 0.5
   step "a cluster under attack: half an hour" "$CHECKER_HINT" check_cluster --seconds 1800
-  step "the image" "$IMAGE_HINT" tests/deploy/image.py
+  step "the image" "$IMAGE_HINT" "$PYTHON" tests/deploy/image.py
   step "builds in another project" "$BUILD_HINT" tests/deploy/from_outside.sh
-  step "Debian 13 in a chroot" "$BUILD_HINT" as_root tests/deploy/other_debian.py
+  step "Debian 13 in a chroot" "$BUILD_HINT" as_root ./dev python tests/deploy/other_debian.py
   step "all headers alone" "$HEADERS_HINT" check_headers
   step "configure tidy" "$CONFIGURE_HINT" configure_tidy
   step "clang-tidy on the whole tree" "the checks and names are in .clang-tidy" deep_tidy

@@ -8,6 +8,7 @@ verb_conformance() {
   return "$status"
 }
 
+# run.py starts as a module, because the clients.py beside it would hide the package `clients`.
 verb_clients() {
   STEPS=5
   step "packages" "$PACKAGES_HINT" packages build run test test-all
@@ -15,7 +16,7 @@ verb_clients() {
   step "build client programs" "what they need is in deploy/packages.txt and package-lock.json" \
     "$PYTHON" tests/clients/matrix/build.py
   step "try the clients" "tests/clients/matrix/README.md says how to try one alone" \
-    env GODWIT_BIN="$RELEASE_BINARY" "$PYTHON" tests/clients/matrix/run.py "$@"
+    env GODWIT_BIN="$RELEASE_BINARY" "$PYTHON" -m clients.matrix.run "$@"
 }
 
 readonly IMAGE_HINT="build/image keeps what was made; without it the next time begins anew"
@@ -23,7 +24,7 @@ readonly IMAGE_HINT="build/image keeps what was made; without it the next time b
 verb_image() {
   STEPS=2
   step "packages" "$PACKAGES_HINT" packages test test-all image
-  step "build and try the image" "$IMAGE_HINT" tests/deploy/image.py
+  step "build and try the image" "$IMAGE_HINT" "$PYTHON" tests/deploy/image.py
 }
 
 verb_k8s() {

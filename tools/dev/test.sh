@@ -4,7 +4,7 @@
 # The tests of compatibility are not skipped in `all`, so it builds the releases that they lack.
 build_releases() {
   local commits commit
-  commits="$("$PYTHON" tests/clients/released.py)"
+  commits="$("$PYTHON" tests/kit/released.py)"
   for commit in $commits; do verb_previous "$commit"; done
 }
 
@@ -27,3 +27,5 @@ verb_test() {
   esac
   exec "$PYTHON" tools/run_tests.py --jobs "$(jobs_max)" "$@"
 }
+
+verb_python() { exec "$PYTHON" "$@"; }

@@ -6,8 +6,8 @@ import json
 import statistics
 import time
 
-from harness import backup, measure, storms
-from harness.cluster import Cluster
+from bench.harness import backup, measure, storms
+from bench.harness.cluster import Cluster
 
 SECONDS = 20
 # Each row has the target of a request. `{client}` is the id of a stored session.

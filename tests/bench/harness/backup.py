@@ -3,8 +3,8 @@
 import subprocess
 import time
 
-from harness import durable, measure, procfs, storms
-from harness.cluster import Cluster
+from bench.harness import durable, measure, procfs, storms
+from bench.harness.cluster import Cluster
 
 LIMIT_SECONDS = 1800
 QUIET_SECONDS = 20

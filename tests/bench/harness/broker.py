@@ -10,7 +10,7 @@ import subprocess
 import tempfile
 import time
 
-from harness import procfs
+from bench.harness import procfs
 
 READY_SECONDS = 20
 STOP_SECONDS = 15

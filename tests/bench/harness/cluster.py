@@ -2,15 +2,11 @@
 
 import pathlib
 import shutil
-import sys
 import tempfile
 import time
 
-from harness.broker import BrokerFailed
-from harness.programs import TOP
-
-sys.path.append(str(TOP / "tests" / "clients"))
-from nodes import LocalCluster, Ports  # noqa: E402
+from bench.harness.broker import BrokerFailed
+from kit.nodes import LocalCluster, Ports
 
 READY_SECONDS = 60
 LOG_LINES_SHOWN = 12

@@ -3,7 +3,7 @@
 import statistics
 import time
 
-from harness import durable, measure, procfs
+from bench.harness import durable, measure, procfs
 
 # After a start, leadership still moves to the preferred nodes for a while.
 CALM_SECONDS = 15

@@ -6,7 +6,7 @@ The difference is small compared with either figure, and it has the noise of bot
 
 import dataclasses
 
-from harness import report
+from bench.harness import report
 
 PER_MESSAGE = "µs"
 BYTES = "bytes"

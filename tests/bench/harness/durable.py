@@ -11,8 +11,8 @@ import statistics
 import tempfile
 import time
 
-from harness import measure, procfs
-from harness.measure import SETTLE_SECONDS, sum_of_faults
+from bench.harness import measure, procfs
+from bench.harness.measure import SETTLE_SECONDS, sum_of_faults
 
 MEMORY = pathlib.Path("/dev/shm")
 FSYNCS = 60

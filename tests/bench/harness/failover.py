@@ -9,9 +9,9 @@ import threading
 import time
 from collections.abc import Iterator
 
-from harness import storms
-from harness.cluster import Cluster
-from harness.rebalance import CONNACK, connect_packet
+from bench.harness import storms
+from bench.harness.cluster import Cluster
+from bench.harness.rebalance import CONNACK, connect_packet
 
 CLIENTS_A_NODE = 40
 PUBLISH_SECONDS = 0.05

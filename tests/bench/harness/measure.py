@@ -8,7 +8,7 @@ import json
 import subprocess
 import time
 
-from harness import procfs
+from bench.harness import procfs
 
 # These counters must be zero in a run of a correct broker.
 FAULTS = (

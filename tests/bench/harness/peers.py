@@ -8,8 +8,8 @@ import shlex
 import shutil
 from collections.abc import Collection, Sequence
 
-from harness import broker
-from harness.settings import BrokerSpec
+from bench.harness import broker
+from bench.harness.settings import BrokerSpec
 
 FORM = "NAME=PROGRAM,FILE"
 NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")

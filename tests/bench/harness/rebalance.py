@@ -7,9 +7,9 @@ import struct
 import subprocess
 import time
 
-from harness import measure, storms
-from harness.broker import BrokerFailed
-from harness.cluster import Cluster
+from bench.harness import measure, storms
+from bench.harness.broker import BrokerFailed
+from bench.harness.cluster import Cluster
 
 CLIENTS = 6000
 QUIET_SECONDS = 20

@@ -3,9 +3,9 @@
 import shutil
 import time
 
-from harness import durable, measure, procfs, storms
-from harness.broker import BrokerFailed
-from harness.cluster import Cluster
+from bench.harness import durable, measure, procfs, storms
+from bench.harness.broker import BrokerFailed
+from bench.harness.cluster import Cluster
 
 MESSAGE_BYTES = 4096
 # So many sessions reach every shard, and each stays below the default limits of a queue.

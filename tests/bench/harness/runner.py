@@ -5,9 +5,9 @@ import os
 import subprocess
 import time
 
-from harness import measure, syscalls
-from harness.broker import Broker, BrokerFailed, PortSource
-from harness.cluster import Cluster
+from bench.harness import measure, syscalls
+from bench.harness.broker import Broker, BrokerFailed, PortSource
+from bench.harness.cluster import Cluster
 
 FAILURES = (BrokerFailed, measure.LoadFailed, OSError, ValueError, subprocess.SubprocessError)
 

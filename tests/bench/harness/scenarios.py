@@ -3,7 +3,7 @@
 import dataclasses
 from collections.abc import Callable
 
-from harness import clustered, durable, measure, storms, syscalls
+from bench.harness import clustered, durable, measure, storms, syscalls
 
 PER_MESSAGE = "CPU µs per delivered message"
 ALL = ("smoke", "quick", "full")

@@ -8,8 +8,8 @@ import sys
 import time
 from collections.abc import Callable, Iterator
 
-from harness import durable, measure, procfs
-from harness.cluster import Cluster
+from bench.harness import durable, measure, procfs
+from bench.harness.cluster import Cluster
 
 WAITING_MESSAGES = 200
 TOPIC = "storm/device/0"

@@ -8,8 +8,8 @@ import pathlib
 import shutil
 import tempfile
 
-from harness import measure
-from harness.broker import Broker
+from bench.harness import measure
+from bench.harness.broker import Broker
 
 RATE = 500
 SHOWN_FROM = 0.01

@@ -9,7 +9,7 @@ import dataclasses
 import pathlib
 import tomllib
 
-from harness import report
+from bench.harness import report
 
 US = "godwit"
 MET = "met"

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Counts the instructions of the small benchmarks and compares them with the reference.
 
   counts.py check        fails if one got worse by more than 5 %, or is new or gone
@@ -17,11 +16,9 @@ import signal
 import subprocess
 import sys
 
+from bench.harness import callgrind, counts
+
 HERE = pathlib.Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parent))
-
-from harness import callgrind, counts  # noqa: E402
-
 REFERENCE = HERE / "counts.toml"
 PROGRAM = HERE.parents[2] / "build" / "release" / "bin" / "godwit_micro_counted"
 FUNCTIONS_SHOWN = 25

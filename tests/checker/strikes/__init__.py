@@ -1,14 +1,6 @@
 """Collects all faults of the nemesis. Each kind has its own file."""
 
-import pathlib
-import sys
-
-# The faults reuse the code of tests/faults for a single node. The path is set here because test
-# discovery imports this package first.
-TESTS = pathlib.Path(__file__).resolve().parents[2]
-sys.path += [str(TESTS / "bench"), str(TESTS / "faults")]
-
-from strikes import (  # noqa: E402
+from checker.strikes import (
     always, clients, clocks, disks, files, members, network, processes, stalls, storms, strangers,
     versions)
 

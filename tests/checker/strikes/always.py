@@ -1,7 +1,7 @@
 """Lists the client events that every run has, whatever the fault. A run without them proves
 nothing."""
 
-from nemesis import Gap
+from checker.nemesis import Gap
 
 
 def done(row: str, fault: str) -> Gap:

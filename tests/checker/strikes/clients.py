@@ -2,7 +2,7 @@
 
 import functools
 
-from nemesis import Fault, Gap, Nemesis
+from checker.nemesis import Fault, Gap, Nemesis
 
 # This time is longer than the delay of the wills.
 UNREST_SECONDS = (4, 7)

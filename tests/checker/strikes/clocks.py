@@ -2,8 +2,8 @@
 
 import pathlib
 
-from harness.wall_clock import TIMES, WallClock
-from nemesis import Fault, Nemesis
+from bench.harness.wall_clock import TIMES, WallClock
+from checker.nemesis import Fault, Nemesis
 
 EACH_SECONDS = (1, 2)
 

@@ -2,11 +2,11 @@
 
 import time
 
-from disk_error import EXIT_DISK, EXIT_REFUSED, take_files, take_length
-from failing_calls import ACTIONS, KINDS, PASSES
-from full_disk import take_space
-from nemesis import BEYOND_LEASE_SECONDS, Fault, Gap, Nemesis
-from power import stand_still
+from checker.nemesis import BEYOND_LEASE_SECONDS, Fault, Gap, Nemesis
+from faults.disk_error import EXIT_DISK, EXIT_REFUSED, take_files, take_length
+from faults.failing_calls import ACTIONS, KINDS, PASSES
+from faults.full_disk import take_space
+from faults.power import stand_still
 
 FULL_SECONDS = (2, 6)
 NEEDS_FILES_SECONDS = 10

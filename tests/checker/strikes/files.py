@@ -6,9 +6,9 @@ import shutil
 import subprocess
 import tempfile
 
-import damage
-from disk_error import EXIT_DISK, EXIT_REFUSED
-from nemesis import Fault, Gap, Nemesis, NodeFailed
+from checker.nemesis import Fault, Gap, Nemesis, NodeFailed
+from faults import damage
+from faults.disk_error import EXIT_DISK, EXIT_REFUSED
 
 # Tables are left out, because a node may find a damaged table only long after its start.
 KINDS = {kind: files for kind, files in damage.KINDS.items() if kind != "table"}

@@ -3,8 +3,8 @@
 import subprocess
 import time
 
-from nemesis import Fault, Nemesis, NodeFailed
-from strikes.files import empty
+from checker.nemesis import Fault, Nemesis, NodeFailed
+from checker.strikes.files import empty
 
 # A node that is asked to stop has given its votes away and has ended after this time.
 LEAVING_SECONDS_MAX = 5

@@ -3,8 +3,8 @@
 import functools
 import time
 
-from links import Weather
-from nemesis import BEYOND_LEASE_SECONDS, Fault, Gap, Nemesis
+from checker.links import Weather
+from checker.nemesis import BEYOND_LEASE_SECONDS, Fault, Gap, Nemesis
 
 FLAP_SECONDS = (0.3, 2)
 RESET_SECONDS = (0.2, 0.8)

@@ -2,8 +2,8 @@
 
 import signal
 
-from memory import take_memory
-from nemesis import Fault, Gap, Nemesis
+from checker.nemesis import Fault, Gap, Nemesis
+from faults.memory import take_memory
 
 STARVES_SECONDS = 10
 BY_SIGNAL = [-number for number in signal.valid_signals()]

@@ -2,8 +2,8 @@
 
 import contextlib
 
-from harness.storms import busy_machine
-from nemesis import BEYOND_LEASE_SECONDS, Fault, Nemesis
+from bench.harness.storms import busy_machine
+from checker.nemesis import BEYOND_LEASE_SECONDS, Fault, Nemesis
 
 STALL_SECONDS = (1, 1)
 # Stalls repeat after this time, so that they meet every phase of the lease requests.

@@ -4,7 +4,7 @@ import json
 import pathlib
 import subprocess
 
-from nemesis import Fault, Gap, Nemesis, NodeFailed
+from checker.nemesis import Fault, Gap, Nemesis, NodeFailed
 
 CLIENTS = 4000
 MESSAGES = 200

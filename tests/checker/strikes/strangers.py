@@ -10,7 +10,7 @@ import re
 import socket
 import time
 
-from nemesis import BEYOND_LEASE_SECONDS, Fault, Gap, Nemesis
+from checker.nemesis import BEYOND_LEASE_SECONDS, Fault, Gap, Nemesis
 
 REFUSED = "godwit_peer_refused_total"
 ANSWER_SECONDS = 0.3

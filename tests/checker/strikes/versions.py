@@ -1,7 +1,7 @@
 """Nodes that change their program one after the other, to an earlier version and back."""
 
-from nemesis import Fault, Nemesis
-from strikes.members import add_empty, remove, serve_at
+from checker.nemesis import Fault, Nemesis
+from checker.strikes.members import add_empty, remove, serve_at
 
 
 def roll(nemesis: Nemesis, nodes: list):

@@ -4,8 +4,8 @@ import dataclasses
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
-from lives.heard import Answer, Heard, Message
-from lives.life import Connect, Publish, Step, Subscribe, Unsubscribe
+from clients.lives.heard import Answer, Heard, Message
+from clients.lives.life import Connect, Publish, Step, Subscribe, Unsubscribe
 
 
 def one_copy(heard: Sequence[Heard], own: Sequence[Step]) -> Iterator[Heard]:

@@ -2,11 +2,11 @@
 
 import random
 
-import mqtt_packets as mqtt
-from lives.life import (
+from clients.lives.life import (
     Acknowledge, Connect, Cut, Disconnect, Life, Publish, Release, Repeat, Step, Subscribe,
     Subscription, Unsubscribe, Will,
 )
+from kit import mqtt_packets as mqtt
 
 NEVER_REACHED_SECONDS = 900  # Longer than any life lasts.
 EXPIRIES = (None, 0, NEVER_REACHED_SECONDS, 0xFFFFFFFF)

@@ -9,11 +9,11 @@ import struct
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
-import mqtt_packets as mqtt
-from lives import life
-from lives.heard import NAMES, Answer, Heard, Message
-from lives.line import Line
-from raw_client import Closed
+from clients.lives import life
+from clients.lives.heard import NAMES, Answer, Heard, Message
+from clients.lives.line import Line
+from kit import mqtt_packets as mqtt
+from kit.raw_client import Closed
 
 KEEP_ALIVE_SECONDS = 600
 NO_MATCHING_SUBSCRIBERS = 0x10

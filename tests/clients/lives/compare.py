@@ -4,13 +4,13 @@ import dataclasses
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 
-from lives import rules
-from lives.alike import RetainedInOneBreath, one_copy, with_identifiers_of
-from lives.heard import Answer, Heard, Message
-from lives.life import (
+from clients.lives import rules
+from clients.lives.alike import RetainedInOneBreath, one_copy, with_identifiers_of
+from clients.lives.heard import Answer, Heard, Message
+from clients.lives.life import (
     Connect, Cut, Disconnect, Life, Publish, Step, Subscribe, Unsubscribe, bursts,
 )
-from lives.play import Window
+from clients.lives.play import Window
 
 SESSION_TAKEN_OVER = "0x8e"
 # Steps that change what a client gets.

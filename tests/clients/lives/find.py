@@ -4,12 +4,12 @@ import dataclasses
 import re
 from dataclasses import dataclass
 
-from broker import DEADLINE_SECONDS
-from lives.chance import Chance
-from lives.compare import Judge
-from lives.life import Life, Step, bursts
-from lives.play import Stage, Window, record, wait_for
-from lives.servers import Served
+from clients.lives.chance import Chance
+from clients.lives.compare import Judge
+from clients.lives.life import Life, Step, bursts
+from clients.lives.play import Stage, Window, record, wait_for
+from clients.lives.servers import Served
+from kit.broker import DEADLINE_SECONDS
 
 WAITS_SECONDS = DEADLINE_SECONDS / 6  # Wait for packets that may still come.
 SHORTENS_SECONDS = 0.5  # Replaces WAITS_SECONDS while a life is shortened.

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-import mqtt_packets as mqtt
+from kit import mqtt_packets as mqtt
 
 VERSIONS = {mqtt.V311: "3.1.1", mqtt.V5: "5.0"}
 

@@ -1,6 +1,6 @@
 """A connection of a life's client."""
 
-from raw_client import RawClient
+from kit.raw_client import RawClient
 
 
 class Line(RawClient):

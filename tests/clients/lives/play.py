@@ -3,11 +3,11 @@
 import time
 from collections.abc import Callable, Sequence
 
-from broker import DEADLINE_SECONDS
-from lives.client import LifeClient
-from lives.heard import Answer, Heard
-from lives.life import Life, Step, Subscribe, bursts
-from lives.servers import Served
+from clients.lives.client import LifeClient
+from clients.lives.heard import Answer, Heard
+from clients.lives.life import Life, Step, Subscribe, bursts
+from clients.lives.servers import Served
+from kit.broker import DEADLINE_SECONDS
 
 Window = dict[str, list[Heard]]  # Packets between one burst and the next, by client.
 ROUNDS_MAX = 1000

@@ -6,7 +6,7 @@ client that changed nothing meanwhile gets them if it does from Mosquitto.
 
 from collections.abc import Callable, Iterator
 
-from lives.life import (
+from clients.lives.life import (
     Connect, Cut, Disconnect, Life, Publish, Subscribe, Unsubscribe, bursts,
 )
 

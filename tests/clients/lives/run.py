@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Plays random lives of clients to Godwit and to Mosquitto, and prints where the answers differ.
 
   run.py --first 1 --count 300 --broker disk
@@ -10,16 +9,12 @@ GODWIT_BIN names the program; without it the builds below build/ are tried. Exit
 import argparse
 import collections
 import itertools
-import pathlib
 import sys
 import time
 
-HERE = pathlib.Path(__file__).resolve().parent
-sys.path[0] = str(HERE.parent)
-
-from lives import servers  # noqa: E402
-from lives.find import Finder  # noqa: E402
-from lives.tell import told  # noqa: E402
+from clients.lives import servers
+from clients.lives.find import Finder
+from clients.lives.tell import told
 
 PROGRESS_LIVES = 50
 

@@ -6,11 +6,11 @@ import itertools
 import time
 from collections.abc import Callable, Iterator
 
-import mqtt_packets as mqtt
-from broker import Broker, wait_until
-from broker_cluster import BrokerCluster
-from matrix import servers
-from raw_client import RawClient
+from clients.matrix import servers
+from kit import mqtt_packets as mqtt
+from kit.broker import Broker, wait_until
+from kit.broker_cluster import BrokerCluster
+from kit.raw_client import RawClient
 
 MARKERS = "$witness/all"
 WILLS = "+/t/will/+"

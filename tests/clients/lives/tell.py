@@ -3,9 +3,9 @@
 from collections.abc import Sequence
 from itertools import zip_longest
 
-from lives.find import Difference
-from lives.life import bursts
-from lives.play import Window
+from clients.lives.find import Difference
+from clients.lives.life import bursts
+from clients.lives.play import Window
 
 COLUMN = 58
 

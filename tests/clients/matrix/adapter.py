@@ -9,7 +9,7 @@ import subprocess
 import threading
 import time
 
-from broker import DEADLINE_SECONDS
+from kit.broker import DEADLINE_SECONDS
 
 # This is longer than an adapter waits for its library (20 s), so that the adapter's error arrives.
 ANSWER_SECONDS = max(DEADLINE_SECONDS, 25.0)

@@ -4,7 +4,7 @@ import base64
 import hashlib
 import subprocess
 
-from broker import DEADLINE_SECONDS
+from kit.broker import DEADLINE_SECONDS
 
 DAYS = "2"
 NAMES = "subjectAltName=DNS:localhost,IP:127.0.0.1,IP:::1\nextendedKeyUsage=serverAuth\n"

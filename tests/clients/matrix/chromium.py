@@ -15,9 +15,9 @@ import tempfile
 import threading
 import urllib.parse
 
-from broker import DEADLINE_SECONDS
-from matrix import build
-from matrix.adapter import ClientError
+from clients.matrix import build
+from clients.matrix.adapter import ClientError
+from kit.broker import DEADLINE_SECONDS
 
 HERE = pathlib.Path(__file__).resolve().parent
 CHROMIUM = "/usr/bin/chromium"

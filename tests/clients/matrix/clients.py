@@ -3,8 +3,8 @@
 import pathlib
 from dataclasses import dataclass, field
 
-from matrix import build
-from programs import paho_python
+from clients.matrix import build
+from kit.programs import paho_python
 
 HERE = pathlib.Path(__file__).resolve().parent
 NO_WEBSOCKET = "it has no WebSocket in this version"

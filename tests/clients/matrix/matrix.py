@@ -5,9 +5,9 @@ from concurrent import futures
 from dataclasses import dataclass
 from datetime import datetime, timezone
 
-from matrix import chromium
-from matrix.adapter import Adapter, ClientError, ProcessChannel
-from matrix.scenarios import SCENARIOS, Visit
+from clients.matrix import chromium
+from clients.matrix.adapter import Adapter, ClientError, ProcessChannel
+from clients.matrix.scenarios import SCENARIOS, Visit
 
 # More rows run than there are processors, because a library mostly waits. Paho C polls its sockets
 # ten times a second, and Paho C++ takes a second or two to close one connection of several.

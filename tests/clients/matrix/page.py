@@ -4,13 +4,13 @@ The text above the mark is written by hand and stays. run.py --write writes the 
 test_client_matrix.py fails if the page does not match its run.
 """
 
-from broker import TOP
-from matrix import matrix
-from matrix.clients import LEVELS
-from matrix.scenarios import SCENARIOS
+from clients.matrix import matrix
+from clients.matrix.clients import LEVELS
+from clients.matrix.scenarios import SCENARIOS
+from kit.broker import TOP
 
 PAGE = TOP / "docs" / "clients.md"
-MARK = "<!-- From here on made by `tests/clients/matrix/run.py --write`; change clients.py. -->"
+MARK = "<!-- From here on made by `./dev clients --write`; change clients.py. -->"
 TRANSPORT_NAMES = {"tcp": "TCP", "tls": "TLS", "ws": "WebSocket", "wss": "WebSocket over TLS"}
 NO = "–"
 SYMBOLS = {

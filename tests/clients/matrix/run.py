@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Tries the clients with a broker, and prints what became of each cell.
 
   run.py [--only ROW] [--mosquitto | --cluster | --against tcp=HOST:PORT … --ca FILE] [--write]
@@ -9,14 +8,10 @@ Without an option: Godwit (GODWIT_BIN), all rows. --only takes the beginning of 
 
 import argparse
 import collections
-import pathlib
 import sys
 import time
 
-HERE = pathlib.Path(__file__).resolve().parent
-sys.path[0] = str(HERE.parent)
-
-from matrix import build, clients, matrix, page, servers  # noqa: E402
+from clients.matrix import build, clients, matrix, page, servers
 
 
 def parse_arguments():

@@ -6,7 +6,7 @@ A scenario never waits to show that nothing more comes: it sends a later message
 import functools
 import itertools
 
-from matrix.adapter import ClientError, checksum, payload
+from clients.matrix.adapter import ClientError, checksum, payload
 
 SMALL_BYTES = 16
 LARGE_BYTES = 1024 * 1024

@@ -8,11 +8,11 @@ import tempfile
 import time
 from dataclasses import dataclass
 
-from broker import DEADLINE_SECONDS, Broker
-from broker_cluster import BrokerCluster
-from matrix import certificates
-from reserved_ports import reserve_ports
-from spreader import Spreader
+from clients.matrix import certificates
+from kit.broker import DEADLINE_SECONDS, Broker
+from kit.broker_cluster import BrokerCluster
+from kit.reserved_ports import reserve_ports
+from kit.spreader import Spreader
 
 HOST = "127.0.0.1"
 TRANSPORTS = ("tcp", "tls", "ws", "wss")

@@ -2,7 +2,7 @@
 
 import struct
 
-from mqtt_packets import (
+from kit.mqtt_packets import (
     CONNECT,
     DISCONNECT,
     ENCODERS,

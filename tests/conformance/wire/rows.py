@@ -8,7 +8,7 @@ import collections
 import importlib
 import pathlib
 
-from raw_client import Closed
+from kit.raw_client import Closed
 
 Row = collections.namedtuple("Row", "name ids run cases mute only alone")
 REGISTERED = {}

@@ -1,6 +1,6 @@
 """Acknowledgements with an unknown id, of the wrong kind, and in their short forms."""
 
-from mqtt_packets import PUBACK, PUBCOMP, PUBLISH, PUBREC, PUBREL, V5, V311
+from kit.mqtt_packets import PUBACK, PUBCOMP, PUBLISH, PUBREC, PUBREL, V5, V311
 from packets import ack, publish
 from rows import row
 from wire_client import check, check_equal

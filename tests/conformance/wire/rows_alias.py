@@ -1,6 +1,6 @@
 """Topic aliases, the client's and the server's."""
 
-from mqtt_packets import PUBACK
+from kit.mqtt_packets import PUBACK
 from packets import prop, publish
 from rows import row
 from wire_client import check, check_equal

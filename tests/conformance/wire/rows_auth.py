@@ -1,6 +1,6 @@
 """AUTH when no method was agreed, or the method is unknown."""
 
-from mqtt_packets import AUTH, V5, Connect, packet, properties
+from kit.mqtt_packets import AUTH, V5, Connect, packet, properties
 from rows import row
 from rows_bad_input import ends
 

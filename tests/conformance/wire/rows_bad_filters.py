@@ -1,8 +1,8 @@
 """Invalid filters: the server refuses the packet, or the filter in the acknowledgement."""
 
-from mqtt_packets import DISCONNECT, SUBACK, UNSUBACK, V5, V311
+from kit.mqtt_packets import DISCONNECT, SUBACK, UNSUBACK, V5, V311
+from kit.raw_client import Closed
 from packets import subscribe, unsubscribe
-from raw_client import Closed
 from rows import row
 from wire_client import check, check_equal
 

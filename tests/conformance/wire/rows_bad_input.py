@@ -1,6 +1,6 @@
 """Packets that are wrong or come at the wrong time end only their own connection."""
 
-from mqtt_packets import (
+from kit.mqtt_packets import (
     PUBACK, PUBCOMP, PUBREC, PUBREL, V5, V31, V311, Connect, Will, binary, packet, text,
 )
 from packets import BAD_STRINGS, PING, ack, disconnect, prop, publish, subscribe, unsubscribe

@@ -1,6 +1,6 @@
 """Every property in every client packet: in the wrong packet, twice, or cut short."""
 
-from mqtt_packets import (
+from kit.mqtt_packets import (
     PROPERTIES, PUBACK, PUBCOMP, PUBREC, PUBREL, V5, binary, text, variable,
 )
 from packets import ack, connect, disconnect, publish, subscribe, unsubscribe, with_length

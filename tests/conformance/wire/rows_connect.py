@@ -2,7 +2,7 @@
 
 import string
 
-from mqtt_packets import CONNACK, PUBLISH, SUBACK, V5, V31, V311, Connect, Will
+from kit.mqtt_packets import CONNACK, PUBLISH, SUBACK, V5, V31, V311, Connect, Will
 from packets import publish, subscribe
 from rows import row
 from wire_client import check, check_equal, property_of

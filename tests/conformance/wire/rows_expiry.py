@@ -1,6 +1,6 @@
 """Message expiry by the real clock. The rows are few, because each of them waits."""
 
-from mqtt_packets import PUBACK, PUBCOMP, PUBLISH, PUBREC, PUBREL
+from kit.mqtt_packets import PUBACK, PUBCOMP, PUBLISH, PUBREC, PUBREL
 from packets import ack, prop, publish
 from rows import row
 from wire_client import check, check_equal, property_of

@@ -1,6 +1,6 @@
 """Receive Maximum and Maximum Packet Size, in both directions."""
 
-from mqtt_packets import PUBACK, PUBCOMP, PUBLISH, PUBREC, PUBREL, SUBACK, V311
+from kit.mqtt_packets import PUBACK, PUBCOMP, PUBLISH, PUBREC, PUBREL, SUBACK, V311
 from packets import PING, ack, prop, publish, subscribe
 from rows import row
 from wire_client import check, check_equal, property_of

@@ -2,7 +2,7 @@
 
 import unicodedata
 
-from mqtt_packets import PUBACK, PUBLISH, PUBREC, PUBREL, V5, V311
+from kit.mqtt_packets import PUBACK, PUBLISH, PUBREC, PUBREL, V5, V311
 from packets import prop, publish
 from rows import row
 from wire_client import check, check_equal, check_in_order, property_of

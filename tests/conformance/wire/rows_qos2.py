@@ -1,6 +1,6 @@
 """QoS 2 in both directions: each step of the exchange, and its state after a resume."""
 
-from mqtt_packets import PUBACK, PUBCOMP, PUBLISH, PUBREC, PUBREL, V5, V311
+from kit.mqtt_packets import PUBACK, PUBCOMP, PUBLISH, PUBREC, PUBREL, V5, V311
 from packets import ack, publish
 from rows import row
 from wire_client import check, check_equal

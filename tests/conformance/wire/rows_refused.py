@@ -1,6 +1,6 @@
 """CONNECTs with one mistake each: the server refuses them and closes the connection."""
 
-from mqtt_packets import V5, V31, V311, Connect, Will, binary, packet, text
+from kit.mqtt_packets import V5, V31, V311, Connect, Will, binary, packet, text
 from packets import BAD_STRINGS, NONE, connect, prop, publish, with_length
 from rows import row
 from wire_client import check, check_equal

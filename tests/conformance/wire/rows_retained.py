@@ -1,6 +1,6 @@
 """Retained messages: which are stored, and which subscribers get them."""
 
-from mqtt_packets import PUBLISH, SUBACK, V5, V311
+from kit.mqtt_packets import PUBLISH, SUBACK, V5, V311
 from rows import row
 from wire_client import check, check_equal, only, property_of, subscription_ids
 

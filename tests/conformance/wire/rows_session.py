@@ -2,7 +2,7 @@
 
 import struct
 
-from mqtt_packets import PUBACK, PUBLISH, V5, V311, Will, packet
+from kit.mqtt_packets import PUBACK, PUBLISH, V5, V311, Will, packet
 from packets import disconnect, prop
 from rows import row
 from wire_client import check, check_equal, check_in_order

@@ -3,7 +3,7 @@
 import collections
 import time
 
-from mqtt_packets import PUBCOMP, PUBLISH, PUBREC, PUBREL, V5, V311
+from kit.mqtt_packets import PUBCOMP, PUBLISH, PUBREC, PUBREL, V5, V311
 from packets import ack
 from rows import row
 from wire_client import check, check_equal, subscription_ids

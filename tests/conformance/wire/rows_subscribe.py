@@ -2,7 +2,7 @@
 
 import struct
 
-from mqtt_packets import PUBACK, PUBLISH, PUBREC, PUBREL, SUBACK, UNSUBACK, V5, V311, packet
+from kit.mqtt_packets import PUBACK, PUBLISH, PUBREC, PUBREL, SUBACK, UNSUBACK, V5, V311, packet
 from packets import ack, publish, subscribe, unsubscribe, with_length
 from rows import row
 from wire_client import check, check_equal, subscription_ids

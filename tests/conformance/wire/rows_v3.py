@@ -2,7 +2,7 @@
 
 import struct
 
-from mqtt_packets import PUBACK, PUBLISH, PUBREC, PUBREL, V5, V31, V311, packet, text
+from kit.mqtt_packets import PUBACK, PUBLISH, PUBREC, PUBREL, V5, V31, V311, packet, text
 from packets import ack, connect, publish, subscribe, unsubscribe
 from rows import row
 from wire_client import check, check_equal, only

@@ -1,6 +1,6 @@
 """Wills: when they are published, when they are not, and what they carry."""
 
-from mqtt_packets import CONNACK, V5, V311, Will, binary, text
+from kit.mqtt_packets import CONNACK, V5, V311, Will, binary, text
 from packets import connect, disconnect, prop, publish, with_length
 from rows import row
 from servers import Visit

@@ -5,18 +5,15 @@ import pathlib
 import selectors
 import socket
 import subprocess
-import sys
 import tempfile
 import threading
 import time
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "clients"))
-
-import mqtt_packets as mqtt  # noqa: E402
-from broker import DEADLINE_SECONDS, Broker  # noqa: E402
-from broker_cluster import BrokerCluster  # noqa: E402
-from reserved_ports import reserve_ports  # noqa: E402
-from wire_client import WireClient  # noqa: E402
+from kit import mqtt_packets as mqtt
+from kit.broker import DEADLINE_SECONDS, Broker
+from kit.broker_cluster import BrokerCluster
+from kit.reserved_ports import reserve_ports
+from wire_client import WireClient
 
 MOSQUITTO = "/usr/sbin/mosquitto"
 MOSQUITTO_CONFIG = """

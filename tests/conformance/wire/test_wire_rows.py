@@ -11,16 +11,13 @@ import concurrent.futures
 import fnmatch
 import pathlib
 import re
-import sys
 import tomllib
 import unittest
 
 from servers import Godwit, GodwitCluster, Mosquitto, Mute  # First: it finds the raw client.
 
+import conformance
 import rows
-
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "tools"))
-import conformance  # noqa: E402
 
 HERE = pathlib.Path(__file__).parent
 ROWS = rows.all_rows()

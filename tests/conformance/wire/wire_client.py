@@ -1,7 +1,7 @@
 """A raw client with the expectations that rows have of a server."""
 
-import mqtt_packets as mqtt
-from raw_client import Closed, RawClient
+from kit import mqtt_packets as mqtt
+from kit.raw_client import Closed, RawClient
 
 
 # Packets that a cluster still has for a client arrive within this time, or never.

@@ -5,7 +5,7 @@ from typing import Any
 
 import urllib3
 
-from kube.processes import Failed
+from k8s.kube.processes import Failed
 
 Object = dict[str, Any]
 

@@ -6,10 +6,10 @@ import shutil
 import threading
 
 import conda_tools
-from kube import control_plane, network, sandbox, volumes
-from kube.api import is_ready
-from kube.machine import Machine
-from kube.processes import wait_until
+from k8s.kube import control_plane, network, sandbox, volumes
+from k8s.kube.api import is_ready
+from k8s.kube.machine import Machine
+from k8s.kube.processes import wait_until
 
 MACHINES = 3
 FROM_DEBIAN = ("catatonit", "containerd", "etcd", "ip", "iptables", "nft", "runc", "/usr/lib/cni/ptp")

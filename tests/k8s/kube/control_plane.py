@@ -4,10 +4,10 @@ import json
 import pathlib
 import secrets
 
-from certificates import RSA, Authority
-from kube.api import Api
-from kube.network import API_SERVICE, ROUTER, SERVICES
-from kube.processes import serve, wait_until
+from k8s.kube.api import Api
+from k8s.kube.network import API_SERVICE, ROUTER, SERVICES
+from k8s.kube.processes import serve, wait_until
+from kit.certificates import RSA, Authority
 
 URL = f"https://{ROUTER}:6443"
 # The resolver has no cache of its own, and knows no name outside the cluster.

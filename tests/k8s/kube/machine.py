@@ -3,8 +3,8 @@
 import json
 import pathlib
 
-from kube import network, sandbox
-from kube.processes import run, serve, wait_until
+from k8s.kube import network, sandbox
+from k8s.kube.processes import run, serve, wait_until
 
 PAUSE_IMAGE = "localhost/test:pause"
 CONTAINERD = """

@@ -4,7 +4,7 @@ The sandbox itself is the router between the machines. The control plane, the re
 run there, and so does the only kube-proxy.
 """
 
-from kube.processes import run
+from k8s.kube.processes import run
 
 ROUTER = "198.18.0.1"
 SERVICES = "198.18.64.0/20"

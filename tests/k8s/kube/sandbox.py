@@ -8,7 +8,7 @@ import os
 import pathlib
 import subprocess
 
-from kube.processes import wait_until
+from k8s.kube.processes import wait_until
 
 CGROUPS = pathlib.Path("/sys/fs/cgroup")
 MARK = "GODWIT_K8S_SANDBOX"

@@ -4,7 +4,7 @@ import pathlib
 import shutil
 import time
 
-from kube.api import Api, Object
+from k8s.kube.api import Api, Object
 
 VOLUMES = "/api/v1/persistentvolumes"
 ANY_MACHINE = {"required": {"nodeSelectorTerms": [

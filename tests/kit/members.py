@@ -5,10 +5,10 @@ import shutil
 import tempfile
 import unittest
 
-from broker import BROKEN, parse_logfmt, program, run, wait_until
-from nodes import NODES, LocalCluster, Node, Ports
-from raw_client import RawClient
-from reserved_ports import HOST, reserve_ports
+from kit.broker import BROKEN, parse_logfmt, program, run, wait_until
+from kit.nodes import NODES, LocalCluster, Node, Ports
+from kit.raw_client import RawClient
+from kit.reserved_ports import HOST, reserve_ports
 
 SHARDS = 4
 GROUPS = SHARDS + 1  # The meta group has a replica on every node too.

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Finds the programs of the releases, for tests of compatibility.
 
 As a command, it prints the released commits for which no program is at hand, one a line.
@@ -12,7 +11,7 @@ import tempfile
 import unittest
 from collections.abc import Iterator
 
-from broker import TOP
+from kit.broker import TOP
 
 FIRST_RELEASE = "59292b3"
 SECOND_RELEASE = "2cb411c"

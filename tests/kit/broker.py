@@ -18,7 +18,7 @@ import unittest
 import urllib.error
 import urllib.request
 
-from metrics_page import sum_of
+from kit.metrics_page import sum_of
 
 TOP = pathlib.Path(__file__).resolve().parent.parent.parent
 # The deadline is long because sanitizers are slow and machines are shared. Nothing waits this long

@@ -6,9 +6,9 @@ import http.client
 import json
 import urllib.parse
 
-import tls_client
-from broker import BrokerTest, table, wait_until
-from broker_cluster import BrokerCluster
+from kit import tls_client
+from kit.broker import BrokerTest, table, wait_until
+from kit.broker_cluster import BrokerCluster
 
 LISTENER = table("listener.http", bind="127.0.0.1:0")
 SMALL_STORE = table("storage", shards=4, ballast_bytes=0)

@@ -7,7 +7,7 @@ import sys
 import threading
 import time
 
-from broker import DEADLINE_SECONDS, TOP
+from kit.broker import DEADLINE_SECONDS, TOP
 
 EXAMPLES = TOP / "docs" / "examples"
 

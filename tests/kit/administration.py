@@ -8,11 +8,11 @@ import urllib.parse
 
 import jsonschema
 
-import mqtt_packets as mqtt
-from broker import DEADLINE_SECONDS, BrokerTest, run
-from members import KEPT, MembersTest
-from raw_client import RawClient
-from reserved_ports import HOST
+from kit import mqtt_packets as mqtt
+from kit.broker import DEADLINE_SECONDS, BrokerTest, run
+from kit.members import KEPT, MembersTest
+from kit.raw_client import RawClient
+from kit.reserved_ports import HOST
 
 PREFIX = "/api/v1"
 ROLES = ("look", "steer", "all")

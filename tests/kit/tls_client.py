@@ -4,8 +4,8 @@ import os
 import socket
 import ssl
 
-from broker import DEADLINE_SECONDS
-from raw_client import RawClient
+from kit.broker import DEADLINE_SECONDS
+from kit.raw_client import RawClient
 
 
 def context(authority, certificate=None, version=None, ciphers=None, protocols=None):

@@ -4,9 +4,8 @@ import pathlib
 import ssl
 import tempfile
 
-import certificates
-import tls_client
-from broker import BrokerTest, table
+from kit import certificates, tls_client
+from kit.broker import BrokerTest, table
 
 TLS_1_2, TLS_1_3 = ssl.TLSVersion.TLSv1_2, ssl.TLSVersion.TLSv1_3
 OPEN = "[access]\nallow_anonymous = true\n"

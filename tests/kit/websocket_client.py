@@ -3,8 +3,8 @@
 import base64
 import hashlib
 
-from raw_client import Closed
-from seeds import noise
+from kit.raw_client import Closed
+from kit.seeds import noise
 
 CONTINUATION, TEXT, BINARY, CLOSE, PING, PONG = 0x0, 0x1, 0x2, 0x8, 0x9, 0xA
 KEY = base64.b64encode(b"sixteen bytes :)").decode()

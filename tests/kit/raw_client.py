@@ -4,8 +4,8 @@ import socket
 import struct
 import time
 
-import mqtt_packets as mqtt
-from broker import DEADLINE_SECONDS
+from kit import mqtt_packets as mqtt
+from kit.broker import DEADLINE_SECONDS
 
 
 class Closed(Exception):

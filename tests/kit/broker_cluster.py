@@ -10,9 +10,9 @@ import pathlib
 import signal
 import tempfile
 
-from broker import BROKEN, parse_logfmt, program, wait_until
-from nodes import NODES, LocalCluster, Ports
-from reserved_ports import reserve_ports
+from kit.broker import BROKEN, parse_logfmt, program, wait_until
+from kit.nodes import NODES, LocalCluster, Ports
+from kit.reserved_ports import reserve_ports
 
 TRANSPORTS = ("tcp", "tls", "ws", "wss")
 

@@ -1,13 +1,9 @@
 """The nodes of tools/local_cluster.py as tests need them: no missing metric is taken for a zero."""
 
-import sys
-
-from broker import TOP, wait_until
-from metrics_page import NotServed, sum_of
-
-sys.path.append(str(TOP / "tools"))
-import local_cluster  # noqa: E402
-from local_cluster import NODES, NODES_MAX, Ports  # noqa: E402
+import local_cluster
+from kit.broker import wait_until
+from kit.metrics_page import NotServed, sum_of
+from local_cluster import NODES, NODES_MAX, Ports
 
 __all__ = ["NODES", "NODES_MAX", "LocalCluster", "Node", "Ports"]
 
