@@ -3,7 +3,7 @@
 
 The lists may grow. docs/compatibility.md promises that no item is removed. This tool reads the log
 events, the chart's values and the HTTP door's routes from the source;
-tests/clients/program_interface.py asks the program for everything else.
+tests/clients/compatibility/program_interface.py asks the program for everything else.
 
   tools/interface.py --add     adds what is new in the source to the lists
 """

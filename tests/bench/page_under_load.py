@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterator
 from bench.harness import backup, measure, programs, storms
 from bench.harness.broker import PortSource
 from bench.harness.cluster import Cluster
-from clients.browser import Browser
+from clients.pages.browser import Browser
 
 LOADS = 5
 SECONDS = 15

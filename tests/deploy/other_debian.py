@@ -35,7 +35,7 @@ apt-get install -y -q --no-install-recommends lintian systemd adduser curl procp
 lintian --fail-on error,warning build/deb/*.changes
 dpkg-deb --extract build/deb/godwit_*.deb build/unpacked
 export GODWIT_BIN=/source/build/unpacked/usr/bin/godwit
-PYTHONPATH=tests/clients ./dev python -m unittest \\
+PYTHONPATH=tests/clients/compatibility:tests/clients/cli:tests/clients/mqtt ./dev python -m unittest \\
   test_golden_store test_golden_filling test_golden_backup \\
   test_golden_files test_configuration test_pub_sub test_kept_sessions
 """

@@ -14,7 +14,7 @@ import signal
 import time
 import unittest
 
-from clients.test_old_copies import committed_at_others
+from clients.cluster.test_old_copies import committed_at_others
 from kit import mqtt_packets as mqtt
 from kit.broker import run
 from kit.certificates import Authority

@@ -16,7 +16,7 @@ TEXTS = [MONITORING, MONITORING.with_name("metric-names.md"), ALERTS,
 
 
 def interface(name):
-    """Returns the lines of a list that tests/clients/test_interface.py holds equal to the program."""
+    """Returns the lines of a list that tests/clients/compatibility/test_interface.py holds equal to the program."""
     return (TOP / "tests" / "data" / "interface" / name).read_text().splitlines()
 
 

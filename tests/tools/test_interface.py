@@ -1,6 +1,6 @@
 """The log events match tests/data/interface, and a report of a difference says what to do.
 
-tests/clients/test_interface.py asks the program for everything else that scripts rely on.
+tests/clients/compatibility/test_interface.py asks the program for everything else that scripts rely on.
 """
 
 import pathlib

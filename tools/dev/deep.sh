@@ -6,8 +6,12 @@ deep_tsan() {
 }
 
 deep_tsan_clients() {
-  GODWIT_BIN="$TOP/build/tsan/bin/godwit" GODWIT_TEST_DEADLINE="${GODWIT_TEST_DEADLINE:-90}" \
-    "$PYTHON" -m unittest discover -s tests/clients
+  local folder status=0
+  for folder in $(dirname tests/clients/*/test_*.py | uniq); do
+    GODWIT_BIN="$TOP/build/tsan/bin/godwit" GODWIT_TEST_DEADLINE="${GODWIT_TEST_DEADLINE:-90}" \
+      "$PYTHON" -m unittest discover -s "$folder" || status=1
+  done
+  return "$status"
 }
 
 deep_fuzz() {

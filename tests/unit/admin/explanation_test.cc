@@ -5,7 +5,7 @@
 namespace godwit::admin {
 namespace {
 
-// tests/clients/test_admin_explain.py causes all other reasons in a real broker.
+// tests/clients/admin/test_admin_explain.py causes all other reasons in a real broker.
 TEST(Explanation, names_overtaken_messages_unless_the_client_itself_publishes) {
   Situation situation{
       .message = {mqtt::TopicName::from_checked("a"), mqtt::Qos::kAtMostOnce, false, 1}};

@@ -1,4 +1,4 @@
-// These tests cover rules that are translated from an ACL file. tests/clients/test_import.py
+// These tests cover rules that are translated from an ACL file. tests/clients/cli/test_import.py
 // compares them with the real Mosquitto; these are the cases that it cannot show.
 #include "broker/cli/import/acl.h"
 

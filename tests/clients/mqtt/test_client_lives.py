@@ -1,4 +1,4 @@
-"""Random lives of clients get the answers that Mosquitto gives. lives/README.md says how."""
+"""Random lives of clients get the answers that Mosquitto gives. ../lives/README.md says how."""
 
 import unittest
 

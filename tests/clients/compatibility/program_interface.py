@@ -18,7 +18,7 @@ from kit.broker_cluster import BrokerCluster
 from kit.members import lose_disk
 from kit.raw_client import RawClient
 
-ADD = "./dev python tests/clients/program_interface.py --add"
+ADD = "./dev python tests/clients/compatibility/program_interface.py --add"
 
 # --- commands ------------------------------------------------------------------------------------
 

@@ -10,7 +10,7 @@ from kit.broker import BrokerTest, run, table, wait_until
 from kit.http_door import LISTENER, SMALL_STORE, DoorClient, login, payloads_of
 from kit.members import KEPT, with_settings
 
-PAGE = pathlib.Path(__file__).parents[2] / "docs/operations/access.md"
+PAGE = pathlib.Path(__file__).parents[3] / "docs/operations/access.md"
 OLD, NEW = "old password", "new password"
 
 

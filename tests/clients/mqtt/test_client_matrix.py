@@ -1,4 +1,4 @@
-"""Tries every common client over each of its transports. matrix/README.md says how."""
+"""Tries every common client over each of its transports. ../matrix/README.md says how."""
 
 import unittest
 
