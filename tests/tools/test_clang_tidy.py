@@ -1,6 +1,7 @@
 import json
 import shutil
 import subprocess
+import unittest
 
 from planted_tree import PlantedTree
 
@@ -73,3 +74,7 @@ class ClangTidy(PlantedTree):
         self.write("base/two.cc", '#include "missing.h"\n')
         self.expect(1, "1 findings")
         self.expect(1, "1 of 2 files checked")
+
+
+if __name__ == "__main__":
+    unittest.main()

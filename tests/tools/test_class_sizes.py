@@ -43,3 +43,7 @@ class ClassSizes(unittest.TestCase):
         self.assertEqual(findings("void f();" * 41 + "Wire& wire;" * 13),
                          ["Big has 41 functions, more than 40",
                           "Big has 13 collaborators, more than 12"])
+
+
+if __name__ == "__main__":
+    unittest.main()

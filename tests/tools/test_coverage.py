@@ -30,3 +30,7 @@ class Coverage(unittest.TestCase):
     def test_a_folder_is_no_prefix_of_another(self):
         lines = coverage.merge([report("/planted/broker/mqtt2/a.cc", l1=1)], TOP)
         self.assertEqual(coverage.of_folder(lines, "broker/mqtt"), (0, 0, []))
+
+
+if __name__ == "__main__":
+    unittest.main()

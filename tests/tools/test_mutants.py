@@ -49,3 +49,7 @@ class Search(unittest.TestCase):
     def test_a_search_that_is_killed_has_no_survivor_and_has_found_nothing(self):
         code, said = self.search("kill -KILL $$")
         self.assertEqual((code, said.partition(":")[0]), (1, "UNDECIDED"))
+
+
+if __name__ == "__main__":
+    unittest.main()

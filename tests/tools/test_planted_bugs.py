@@ -1,5 +1,6 @@
 import importlib.util
 import sys
+import unittest
 
 from planted_tree import PlantedTree
 
@@ -21,3 +22,7 @@ class PlantedBugs(PlantedTree):
         self.write("cluster/raft/mutant.h", "  kOne =\n      1,  // The first.\n")
         with self.assertRaisesRegex(ValueError, "on one line"):
             mutants.read_mutants(self.top)
+
+
+if __name__ == "__main__":
+    unittest.main()

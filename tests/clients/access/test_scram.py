@@ -1,5 +1,7 @@
 """SCRAM-SHA-256 end to end: a client proves its password without sending it, also repeatedly."""
 
+import unittest
+
 from kit import mqtt_packets as mqtt
 from kit.broker import BrokerTest, run
 from kit.raw_client import RawClient
@@ -120,3 +122,7 @@ class ScramTest(BrokerTest):
                 self.assertEqual(done.returncode, 2)
                 self.assertIn(text, done.stderr + done.stdout)
                 self.assertFalse((folder / "file").exists())
+
+
+if __name__ == "__main__":
+    unittest.main()

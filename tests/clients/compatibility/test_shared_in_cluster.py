@@ -166,3 +166,7 @@ class Mixed(ThreeNodes):
         client.disconnect()
         self.assertEqual(unsubscribe(self.connected(self.nodes[1], "moves", **KEPT), "$queue/kept"), [0])
         self.expect_filters("moves", [])
+
+
+if __name__ == "__main__":
+    unittest.main()

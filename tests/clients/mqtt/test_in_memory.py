@@ -1,6 +1,7 @@
 """A node with storage.enabled = false runs its shards on a store in memory."""
 
 import os
+import unittest
 
 from kit import mqtt_packets as mqtt
 from kit.broker import BrokerTest, spread_over, table, wait_until
@@ -89,3 +90,7 @@ class InMemoryTest(BrokerTest):
         for watcher in watchers:
             wills = [one.payload for one in watcher.expect_closed() if one.kind == mqtt.PUBLISH]
             self.assertCountEqual(wills, [b"absent", b"present"])
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,5 +1,7 @@
 """Shared subscriptions with common clients, over one and several I/O threads."""
 
+import unittest
+
 from kit import programs
 from kit.broker import BrokerTest, spread_over, wait_until
 from kit.raw_client import RawClient
@@ -57,3 +59,7 @@ class SharedSubscriptions(BrokerTest):
                 publisher.publish("work", str(number).encode())
             numbers = [int(line) for member in members for line in member.end()[1]]
             self.assertEqual(sorted(numbers), list(range(10)))
+
+
+if __name__ == "__main__":
+    unittest.main()

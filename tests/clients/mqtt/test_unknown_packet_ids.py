@@ -1,6 +1,7 @@
 """Acknowledgements for messages that the broker has not sent."""
 
 import struct
+import unittest
 
 from kit import mqtt_packets as mqtt
 from kit.administration import AdminOfOne
@@ -18,3 +19,7 @@ class UnknownPacketIds(AdminOfOne):
                 first = client.expect(mqtt.PUBREL)
                 self.assertEqual((first.packet_id, first.reason), (9, 0x92))
                 client.expect_silence()
+
+
+if __name__ == "__main__":
+    unittest.main()
