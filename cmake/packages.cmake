@@ -3,7 +3,7 @@
 #   fmt::fmt  tl::expected  Threads::Threads  asio::asio  OpenSSL::SSL  OpenSSL::Crypto
 #   PkgConfig::argon2  prometheus-cpp::core  CLI11::CLI11  tomlplusplus::tomlplusplus
 #   nlohmann_json::nlohmann_json  protobuf::libprotobuf-lite  benchmark::benchmark
-#   RocksDB::rocksdb-shared  PkgConfig::jemalloc  gRPC::grpc++
+#   RocksDB::rocksdb-shared  PkgConfig::jemalloc  gRPC::grpc++  CURL::libcurl
 #
 # The Debian packages that bring them are listed in deploy/packages.txt.
 
@@ -13,6 +13,7 @@ find_package(PkgConfig REQUIRED)
 find_package(fmt REQUIRED)
 find_package(tl-expected REQUIRED)
 find_package(OpenSSL 3.0 REQUIRED)
+find_package(CURL 7.85 REQUIRED)
 find_package(prometheus-cpp REQUIRED)
 find_package(CLI11 REQUIRED)
 find_package(tomlplusplus REQUIRED)

@@ -45,7 +45,10 @@ ROOMS = {
     "gateway": Room("broker/gateway", ("mqtt", "front", "client")),
     "door": Room("broker/gateway/http", ("mqtt", "front", "client", "http", "gateway")),
     "net": Room(
-        "broker/net", ("os", "front", "mqtt", "access", "client", "http", "gateway"), ("asio", "openssl"), pure=False
+        "broker/net",
+        ("os", "front", "mqtt", "access", "client", "http", "gateway"),
+        ("asio", "openssl", "curl"),
+        pure=False,
     ),
     "admin": Room(
         "broker/admin",
@@ -126,6 +129,7 @@ SUB_ROOMS = {
 LIBRARIES = {
     "asio": (("asio.hpp", "asio/"), ("asio::",)),
     "openssl": (("openssl/",), ("OpenSSL::",)),
+    "curl": (("curl/",), ("CURL::",)),
     "argon2": (("argon2.h",), ("PkgConfig::argon2",)),
     "prometheus": (("prometheus/",), ("prometheus-cpp::",)),
     "cli11": (("CLI/",), ("CLI11::",)),

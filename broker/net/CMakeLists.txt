@@ -30,7 +30,7 @@ add_room(net
           sockets/closer.h sockets/flusher.h sockets/owned_socket.h sockets/poll_timeout.h
           sockets/local_path.h sockets/poller.h sockets/reader.h sockets/rest.h sockets/socket_table.h
   MAY_USE base os mqtt access front client http gateway
-  PACKAGES asio::asio OpenSSL::SSL OpenSSL::Crypto fmt::fmt)
+  PACKAGES asio::asio CURL::libcurl OpenSSL::SSL OpenSSL::Crypto fmt::fmt)
 
 if(TARGET room_net)
   # Asio 1.22 uses aligned_alloc if a header of the standard library is included before it, and

@@ -9,11 +9,10 @@
 #include <utility>
 
 #include "base/encoding/plain_text.h"
-#include "base/os/clocks.h"
 #include "base/os/exit_code.h"
 #include "base/os/user_file.h"
 #include "broker/admin/api/route.h"
-#include "broker/net/client/http_client.h"
+#include "broker/net/client/client_socket.h"
 #include "broker/node/process/control_socket.h"
 #include "cluster/peer/wire/hello.h"
 
@@ -40,55 +39,61 @@ Result<std::string> read_token(const std::string& file) {
 
 }  // namespace
 
-std::optional<net::ServerAddress> server_at(std::string_view address) {
+Result<net::HttpEndpoint> endpoint_of(const RemoteNode& remote) {
+  const std::string_view address = remote.address;
+  const bool is_url = address.starts_with("http://") || address.starts_with("https://");
   net::ServerAddress server{.host = std::string(peer::host_of(address))};
   const std::string_view port = address.substr(address.rfind(':') + 1);
   const auto [end, error] = std::from_chars(port.begin(), port.end(), server.port);
   const bool is_address = is_one_word(server.host) && server.host.find('/') == std::string::npos &&
                           error == std::errc() && end == port.end() && server.port != 0;
-  return is_address ? std::optional(server) : std::nullopt;
+  if (!(is_url || is_address) || !is_one_word(address) || address.ends_with("://") ||
+      address.find_first_of("?#@") != std::string_view::npos) {
+    return fail(
+        Error{"--http: must be HOST:PORT, such as localhost:9883, or a URL without user and query, "
+              "such as https://mq.example:9883"});
+  }
+  if (!remote.ca_file.empty() && !address.starts_with("https://")) {
+    return fail(Error{"--ca-file: needs a URL with https:// in --http"});
+  }
+  return net::HttpEndpoint{is_url
+                               ? std::string(address.substr(0, address.find_last_not_of('/') + 1))
+                               : "http://" + net::address_text(server),
+                           remote.ca_file};
 }
 
 Result<RunningNode, Problems> RunningNode::find(const config::ConfigSources& sources,
                                                 const std::string& directory,
                                                 const RemoteNode& remote) {
-  RunningNode node;
   if (!remote.address.empty()) {
-    node.server_ = server_at(remote.address);
-    if (!node.server_) {
-      return fail(Problems{Error{"--http: must be HOST:PORT, such as localhost:9883"}});
+    const auto endpoint = endpoint_of(remote);
+    const auto token = remote.token_file.empty() ? std::string() : read_token(remote.token_file);
+    if (!endpoint || !token) {
+      return fail(Problems{endpoint ? token.error() : endpoint.error()});
     }
-    auto token = remote.token_file.empty() ? std::string() : read_token(remote.token_file);
-    if (!token) {
-      return fail(Problems{std::move(token.error())});
-    }
-    node.token_ = *std::move(token);
-    return node;
+    return RunningNode(*endpoint, *token);
   }
   auto config = directory.empty() ? config::load_config(sources) : config::Config();
   if (!config) {
     return fail(std::move(config.error()));
   }
-  node.socket_ = node::control_socket_in(directory.empty() ? config->storage.directory : directory);
-  return node;
+  const std::string& own = directory.empty() ? config->storage.directory : directory;
+  return RunningNode({.url = "http://localhost", .unix_socket = node::control_socket_in(own)}, {});
 }
 
 Result<std::string, ApiFailure> RunningNode::fetch(http::Request request) const {
   // The node itself gives up on a request earlier, and says why.
   constexpr Duration kAnswerDeadline = std::chrono::seconds(20);
-  const os::BootClock clock;
-  const Instant deadline = clock.now() + kAnswerDeadline;
   if (!token_.empty()) {
     request.fields.push_back({"Authorization", "Bearer " + token_});
   }
-  auto response = server_ ? net::http_remotely(*server_, request, clock, deadline)
-                          : net::http_locally(socket_, request, clock, deadline);
+  auto response = client_.send(request, kAnswerDeadline);
   if (!response) {
     return fail(ApiFailure{
         response.error().text +
-        (server_ ? "\n--http names the address that is the http.bind of a node."
-                 : "\nRun this on the machine of a running node, as root or as its user. "
-                   "--directory names its storage.directory, and --http another node.")});
+        (!is_local_ ? "\n--http names the address that is the http.bind of a node."
+                    : "\nRun this on the machine of a running node, as root or as its user. "
+                      "--directory names its storage.directory, and --http another node.")});
   }
   if (response->status == 200) {
     return std::move(response->body);

@@ -2,14 +2,12 @@
 // machine, or over HTTP with a token. The calls block.
 #pragma once
 
-#include <optional>
 #include <string>
 #include <string_view>
 
 #include "broker/admin/agent/json_values.h"
 #include "broker/cli/common/subcommand.h"
-#include "broker/http/message.h"
-#include "broker/net/client/client_socket.h"
+#include "broker/net/client/http_client.h"
 
 namespace godwit::cli {
 
@@ -34,15 +32,16 @@ class RunningNode {
                                                      const admin::Json& body = {}) const;
 
  private:
-  RunningNode() = default;
+  RunningNode(const net::HttpEndpoint& endpoint, std::string token)
+      : client_(endpoint), is_local_(!endpoint.unix_socket.empty()), token_(std::move(token)) {}
 
-  std::string socket_;
-  std::optional<net::ServerAddress> server_;
+  net::HttpClient client_;
+  bool is_local_;
   std::string token_;
 };
 
-// Returns nothing unless the text is HOST:PORT.
-[[nodiscard]] std::optional<net::ServerAddress> server_at(std::string_view address);
+// Takes HOST:PORT, or a URL.
+[[nodiscard]] Result<net::HttpEndpoint> endpoint_of(const RemoteNode& remote);
 
 // Prints why a command has failed while it ran, and returns the exit code for that.
 [[nodiscard]] int complain(std::string_view text);

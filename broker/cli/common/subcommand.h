@@ -15,6 +15,7 @@
 
 namespace CLI {  // NOLINT(readability-identifier-naming): its library spells it so.
 class App;
+class Option;
 }  // namespace CLI
 
 namespace godwit::cli {
@@ -75,9 +76,12 @@ struct PrintCommand {
 // A command goes to this node over HTTP, if `address` is not empty.
 struct RemoteNode {
   std::string address;
-  std::string token_file;
+  std::string token_file = {};
+  std::string ca_file = {};
 };
 
+// Adds --http and --ca-file, and returns the first.
+CLI::Option* add_http_flags(CLI::App& app, RemoteNode& remote, const char* help);
 // Adds the flags that say which node takes a command.
 void add_node_flags(CLI::App& app, config::ConfigSources& sources, std::string& directory,
                     RemoteNode& remote);

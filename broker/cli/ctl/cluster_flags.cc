@@ -43,9 +43,7 @@ class ClusterSubcommand final : public Subcommand {
     app_.footer(kClusterFooter);
 
     status_.footer(kStatusFooter);
-    status_
-        .add_option("--http", status_command_.address, "Where a node serves HTTP: its http.bind")
-        ->type_name("HOST:PORT")
+    add_http_flags(status_, status_command_.remote, "Where a node serves HTTP: its http.bind")
         ->capture_default_str();
     status_.add_flag("--json", status_command_.json, "Print the page itself instead of a table");
     status_.add_flag("--check", status_command_.check, "Say by the exit code whether all is well");

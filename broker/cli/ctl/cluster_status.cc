@@ -7,7 +7,6 @@
 #include <optional>
 #include <vector>
 
-#include "base/os/clocks.h"
 #include "base/os/exit_code.h"
 #include "broker/admin/cluster_page.h"
 #include "broker/cli/common/running_node.h"
@@ -163,16 +162,25 @@ int cluster_verdict(std::string_view page) {
 }
 
 int run_command(const ClusterStatusCommand& command) {
-  const auto server = server_at(command.address);
-  if (!server) {
-    return config::report({Error{"--http: must be HOST:PORT, such as localhost:9883"}});
+  const auto endpoint = endpoint_of(command.remote);
+  if (!endpoint) {
+    return config::report({endpoint.error()});
   }
-  const os::BootClock clock;
-  const auto page = net::http_get(*server, "/cluster", clock, clock.now() + kStatusDeadline);
+  const net::HttpClient client(*endpoint);
+  const auto get = [&](const std::string& path) -> Result<std::string> {
+    auto response = client.send({"GET", path}, kStatusDeadline);
+    if (response && response->status == 200) {
+      return std::move(response->body);
+    }
+    return fail(Error{fmt::format(
+        "cannot get {} from {}", path,
+        response ? endpoint->url + ": it does not have that page" : response.error().text)});
+  };
+  const auto page = get("/cluster");
   const auto table = page ? cluster_table(*page) : page;
   if (!table) {
     fmt::print(stderr, "godwit: {}{}\n--http names the address that is the http.bind of a node.\n",
-               page ? command.address + ": " : "", table.error().text);
+               page ? command.remote.address + ": " : "", table.error().text);
     return os::kExitFailure;
   }
   if (print_text(command.json ? *page : *table) != os::kExitOk) {
@@ -183,8 +191,7 @@ int run_command(const ClusterStatusCommand& command) {
   }
   // The page of a node that starts, or runs alone, shows nothing wrong.
   const int verdict = cluster_verdict(*page);
-  if (verdict == os::kExitOk &&
-      !net::http_get(*server, "/readyz", clock, clock.now() + kStatusDeadline)) {
+  if (verdict == os::kExitOk && !get("/readyz")) {
     fmt::print(stderr, "godwit: this node is not ready. Its page /readyz says why.\n");
     return os::kExitDegraded;
   }

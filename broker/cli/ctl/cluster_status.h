@@ -10,9 +10,9 @@
 namespace godwit::cli {
 
 struct ClusterStatusCommand {
-  std::string address = "localhost:9883";  // Where a node serves HTTP.
-  bool json = false;                       // If false, the output is a table.
-  bool check = false;                      // The exit code says how the cluster is.
+  RemoteNode remote = {"localhost:9883"};
+  bool json = false;   // If false, the output is a table.
+  bool check = false;  // The exit code says how the cluster is.
 };
 
 // Returns the table for people. The page may come from any version, or from another program. Its

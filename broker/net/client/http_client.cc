@@ -1,166 +1,109 @@
 #include "broker/net/client/http_client.h"
 
+#include <curl/curl.h>
 #include <fmt/format.h>
-#include <poll.h>
-#include <sys/socket.h>
-#include <sys/un.h>
 
-#include <algorithm>
 #include <array>
-#include <cerrno>
-#include <charconv>
+#include <optional>
 #include <system_error>
 #include <utility>
 
+#include "base/check.h"
+#include "base/encoding/plain_text.h"
 #include "broker/net/sockets/local_path.h"
 
 namespace godwit::net {
-
 namespace {
 
-bool is_ready(int socket, short events, const Clock& clock, Instant deadline) {
-  const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - clock.now());
-  pollfd polled{.fd = socket, .events = events, .revents = 0};
-  return left.count() > 0 && ::poll(&polled, 1, static_cast<int>(left.count())) != 0;
+// Returning another count than the one that was given ends the transfer.
+std::size_t append_to_body(char* bytes, std::size_t /*one*/, std::size_t count, std::string* body) {
+  return body->size() + count <= kPageBytesMax ? (body->append(bytes, count), count) : 0;
 }
 
-// Reads until the server closes the connection.
-Result<std::string> read_response(int socket, const Clock& clock, Instant deadline) {
-  std::string response;
-  std::array<char, 16'384> buffer{};
-  while (response.size() <= kPageBytesMax) {
-    if (!is_ready(socket, POLLIN, clock, deadline)) {
-      return fail(Error{"it does not answer in time"});
-    }
-    const ssize_t count = ::recv(socket, buffer.data(), buffer.size(), 0);
-    if (count == 0) {
-      return response;
-    }
-    if (count > 0) {
-      response.append(buffer.data(), static_cast<std::size_t>(count));
-    } else if (errno != EAGAIN && errno != EINTR) {
-      return fail(Error{std::generic_category().message(errno)});
-    }
+std::string cause_of(CURL* curl, CURLcode code, std::size_t received, std::string_view detail) {
+  long error = 0;
+  curl_off_t announced = 0;
+  curl_easy_getinfo(curl, CURLINFO_OS_ERRNO, &error);
+  curl_easy_getinfo(curl, CURLINFO_CONTENT_LENGTH_DOWNLOAD_T, &announced);
+  switch (code) {
+    case CURLE_COULDNT_CONNECT:
+      return "cannot connect: " + std::generic_category().message(static_cast<int>(error));
+    case CURLE_OPERATION_TIMEDOUT:
+      return "it does not answer in time";
+    case CURLE_WRITE_ERROR:
+      return "its answer is too long";
+    case CURLE_PARTIAL_FILE:
+      return fmt::format("its answer is cut off after {}{} bytes", received,
+                         announced > 0 ? fmt::format(" of {}", announced) : "");
+    case CURLE_UNSUPPORTED_PROTOCOL:
+    case CURLE_WEIRD_SERVER_REPLY:
+    case CURLE_GOT_NOTHING:
+      return "it does not answer in HTTP";
+    default:
+      return printable(detail.empty() ? curl_easy_strerror(code) : detail);
   }
-  return fail(Error{"its answer is too long"});
-}
-
-// RFC 9112 section 8: a closed connection does not make a body complete.
-Result<void> check_length(const std::vector<http::Field>& fields, std::size_t body_bytes) {
-  for (const auto& [name, value] : fields) {
-    if (http::names_equal(name, "Transfer-Encoding")) {
-      return fail(Error{"its answer has a Transfer-Encoding, which was not asked for"});
-    }
-    if (!http::names_equal(name, "Content-Length")) {
-      continue;
-    }
-    const std::string_view digits = value;
-    std::size_t length = 0;
-    const auto [end, error] = std::from_chars(digits.begin(), digits.end(), length);
-    if (error != std::errc() || end != digits.end() || body_bytes > length) {
-      return fail(Error{"its answer has a wrong Content-Length"});
-    }
-    if (body_bytes < length) {
-      return fail(
-          Error{fmt::format("its answer is cut off after {} of {} bytes", body_bytes, length)});
-    }
-  }
-  return {};
-}
-
-Result<http::Response> parse_response(const std::string& text) {
-  constexpr std::string_view kEndOfHead = "\r\n\r\n";
-  constexpr std::size_t kStatusAt = std::string_view("HTTP/1.1 ").size();
-  const std::size_t end = text.find(kEndOfHead);
-  http::Response response;
-  if (!text.starts_with("HTTP/1.") || end == std::string::npos || end < kStatusAt ||
-      std::from_chars(&text[kStatusAt], &text[end], response.status).ec != std::errc()) {
-    return fail(Error{"it does not answer in HTTP"});
-  }
-  const std::size_t first_line = text.find("\r\n");
-  const auto fields =
-      http::parse_fields(std::string_view(text).substr(first_line + 2, end - first_line));
-  if (!fields) {
-    return fail(Error{"it does not answer in HTTP"});
-  }
-  response.body = text.substr(end + kEndOfHead.size());
-  if (auto whole = check_length(*fields, response.body.size()); !whole) {
-    return fail(std::move(whole.error()));
-  }
-  return response;
-}
-
-// Stops early if the server closes, because its response then says why.
-void send_request(int socket, std::string_view rest, const Clock& clock, Instant deadline) {
-  while (!rest.empty() && is_ready(socket, POLLOUT, clock, deadline)) {
-    const ssize_t count = ::send(socket, rest.data(), rest.size(), MSG_NOSIGNAL);
-    if (count < 0 && errno != EAGAIN && errno != EINTR) {
-      return;
-    }
-    rest.remove_prefix(static_cast<std::size_t>(std::max<ssize_t>(count, 0)));
-  }
-}
-
-// HTTP/1.0 rules out a chunked body.
-Result<http::Response> exchange(const OwnedSocket& socket, const http::Request& request,
-                                std::string_view host, const Clock& clock, Instant deadline) {
-  std::string text =
-      fmt::format("{} {} HTTP/1.0\r\nHost: {}\r\n", request.method, request.target, host);
-  for (const auto& [name, value] : request.fields) {
-    text += fmt::format("{}: {}\r\n", name, value);
-  }
-  if (!request.body.empty()) {
-    text += fmt::format("Content-Length: {}\r\n", request.body.size());
-  }
-  send_request(socket.descriptor(), text + "\r\n" + request.body, clock, deadline);
-  const auto response = read_response(socket.descriptor(), clock, deadline);
-  return response ? parse_response(*response) : fail(response.error());
 }
 
 }  // namespace
 
-Result<std::string> http_get(const ServerAddress& server, std::string_view path, const Clock& clock,
-                             Instant deadline) {
-  const auto socket = connect_to(server, clock, deadline);
-  if (!socket) {
-    return fail(socket.error());
-  }
-  const std::string host = address_text(server);
-  auto response = exchange(*socket, {"GET", std::string(path)}, host, clock, deadline);
-  if (!response || response->status != 200) {
-    return fail(
-        Error{fmt::format("cannot get {} from {}: {}", path, host,
-                          response ? "it does not have that page" : response.error().text)});
-  }
-  return std::move(response->body);
+HttpClient::HttpClient(HttpEndpoint endpoint)
+    : endpoint_(std::move(endpoint)), handle_(curl_easy_init(), curl_easy_cleanup) {
+  CHECK(handle_ != nullptr);
 }
 
-Result<http::Response> http_remotely(const ServerAddress& server, const http::Request& request,
-                                     const Clock& clock, Instant deadline) {
-  const auto socket = connect_to(server, clock, deadline);
-  if (!socket) {
-    return fail(socket.error());
+Result<http::Response> HttpClient::send(const http::Request& request, Duration timeout) const {
+  CURL* curl = handle_.get();
+  curl_easy_reset(curl);
+  const auto set = [&](CURLoption option, auto value) {
+    CHECK(curl_easy_setopt(curl, option, value) == CURLE_OK);
+  };
+  const bool is_local = !endpoint_.unix_socket.empty();
+  std::optional<LocalPath> local;
+  if (is_local) {
+    auto opened = LocalPath::open(endpoint_.unix_socket);
+    if (!opened) {
+      return fail(opened.error());
+    }
+    set(CURLOPT_UNIX_SOCKET_PATH, local.emplace(*std::move(opened)).text().c_str());
   }
-  const std::string host = address_text(server);
-  auto response = exchange(*socket, request, host, clock, deadline);
-  return response ? std::move(response) : fail(Error{host + ": " + response.error().text});
-}
-
-Result<http::Response> http_locally(const std::string& path, const http::Request& request,
-                                    const Clock& clock, Instant deadline) {
-  const auto local = LocalPath::open(path);
-  if (!local) {
-    return fail(local.error());
+  set(CURLOPT_URL, (endpoint_.url + request.target).c_str());
+  set(CURLOPT_PROTOCOLS_STR, "http,https");
+  set(CURLOPT_PROXY, "");
+  set(CURLOPT_PATH_AS_IS, 1L);
+  set(CURLOPT_NOSIGNAL, 1L);
+  set(CURLOPT_FORBID_REUSE, 1L);  // libcurl repeats a request if a reused connection dies.
+  set(CURLOPT_HTTP_VERSION, long{CURL_HTTP_VERSION_1_1});
+  set(CURLOPT_TIMEOUT_MS, long{timeout / std::chrono::milliseconds(1)});
+  if (!endpoint_.ca_file.empty()) {
+    set(CURLOPT_CAINFO, endpoint_.ca_file.c_str());
+    set(CURLOPT_CAPATH, nullptr);
   }
-  sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
-  local->text().copy(address.sun_path, sizeof(address.sun_path) - 1);
-  const OwnedSocket socket(::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0),
-                           nullptr);
-  const bool is_connected =
-      ::connect(socket.descriptor(), reinterpret_cast<sockaddr*>(&address), sizeof(address)) == 0;
-  auto response = is_connected ? exchange(socket, request, "localhost", clock, deadline)
-                               : fail(Error{std::generic_category().message(errno)});
-  return response ? std::move(response) : fail(Error{path + ": " + response.error().text});
+  set(CURLOPT_CUSTOMREQUEST, request.method.c_str());
+  if (request.method == "POST" || request.method == "PUT" || !request.body.empty()) {
+    set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(request.body.size()));
+    set(CURLOPT_POSTFIELDS, request.body.data());
+  }
+  const std::unique_ptr<curl_slist, void (*)(curl_slist*)> fields(
+      curl_slist_append(nullptr, "Expect:"), curl_slist_free_all);
+  for (const auto& [name, value] : request.fields) {
+    curl_slist_append(fields.get(), fmt::format("{}: {}", name, value).c_str());
+  }
+  set(CURLOPT_HTTPHEADER, fields.get());
+  http::Response response;
+  std::array<char, CURL_ERROR_SIZE> detail{};
+  set(CURLOPT_WRITEFUNCTION, append_to_body);
+  set(CURLOPT_WRITEDATA, &response.body);
+  set(CURLOPT_ERRORBUFFER, detail.data());
+  const CURLcode code = curl_easy_perform(curl);
+  set(CURLOPT_ERRORBUFFER, nullptr);
+  if (code != CURLE_OK) {
+    return fail(Error{(is_local ? endpoint_.unix_socket : endpoint_.url) + ": " +
+                      cause_of(curl, code, response.body.size(), detail.data())});
+  }
+  long status = 0;
+  curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status);
+  response.status = static_cast<unsigned>(status);
+  return response;
 }
 
 }  // namespace godwit::net

@@ -1,33 +1,40 @@
-// Makes one small request over plain HTTP. The calls block their thread, and are meant for the
-// command line. A response that is shorter than its Content-Length is an error. A proxy may leave
-// that field out, so a body must also show its own end, as JSON does.
+// An HttpClient sends requests to one server, by libcurl. It takes no proxy from the environment,
+// follows no redirect, and never repeats a request by itself.
+//
+// A response that is shorter than its Content-Length is an error. A proxy may leave that field out,
+// so a body must also show its own end, as JSON does.
+//
+// The calls block, and one thread at a time may make them.
 #pragma once
 
 #include <cstddef>
+#include <memory>
 #include <string>
-#include <string_view>
 
-#include "base/result.h"
 #include "base/time.h"
 #include "broker/http/message.h"
-#include "broker/net/client/client_socket.h"
 
 namespace godwit::net {
 
 inline constexpr std::size_t kPageBytesMax = std::size_t{32} << 20U;
 
-// Returns the body of a response with status 200. `path` must be visible ASCII. The error is a
-// sentence that names the server.
-[[nodiscard]] Result<std::string> http_get(const ServerAddress& server, std::string_view path,
-                                           const Clock& clock, Instant deadline);
+struct HttpEndpoint {
+  std::string url;               // Targets are appended to it: "https://mq.example/godwit".
+  std::string ca_file = {};      // Without it, the system's CAs are trusted.
+  std::string unix_socket = {};  // It takes the place of the URL's host.
+};
 
-// These send a request to a server, or to the Unix socket at `path`. They return the status and
-// body of any response. The request's fields must be valid.
-[[nodiscard]] Result<http::Response> http_remotely(const ServerAddress& server,
-                                                   const http::Request& request, const Clock& clock,
-                                                   Instant deadline);
-[[nodiscard]] Result<http::Response> http_locally(const std::string& path,
-                                                  const http::Request& request, const Clock& clock,
-                                                  Instant deadline);
+class HttpClient {
+ public:
+  explicit HttpClient(HttpEndpoint endpoint);
+
+  // Returns status and body of any response. The request's target and fields must be valid. The
+  // error is a sentence that names the server.
+  [[nodiscard]] Result<http::Response> send(const http::Request& request, Duration timeout) const;
+
+ private:
+  HttpEndpoint endpoint_;
+  std::unique_ptr<void, void (*)(void*)> handle_;  // It keeps the CAs and the TLS session.
+};
 
 }  // namespace godwit::net

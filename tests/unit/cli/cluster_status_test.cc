@@ -95,11 +95,11 @@ TEST(ClusterTable, survives_any_depth_of_nesting) {
 
 TEST(ClusterStatus, has_a_default_address_and_two_flags) {
   const auto plain = *parse({"cluster", "status"}).as<ClusterStatusCommand>();
-  EXPECT_EQ(plain.address, "localhost:9883");
+  EXPECT_EQ(plain.remote.address, "localhost:9883");
   EXPECT_FALSE(plain.json);
   const auto other =
       *parse({"cluster", "status", "--http", "[::1]:80", "--json"}).as<ClusterStatusCommand>();
-  EXPECT_EQ(other.address, "[::1]:80");
+  EXPECT_EQ(other.remote.address, "[::1]:80");
   EXPECT_TRUE(other.json);
 }
 
@@ -111,8 +111,9 @@ TEST(ClusterStatus, ends_with_2_after_a_mistake_in_the_command_line) {
   }
   // None of these has a port that could be dialed.
   for (const char* address :
-       {"", "localhost", "localhost:", "localhost:0", "localhost:65536", "localhost:x"}) {
-    EXPECT_EQ(run_command(ClusterStatusCommand{.address = address}), os::kExitUsage) << address;
+       {"", "localhost", "localhost:", "localhost:0", "localhost:65536", "localhost:x", "https://",
+        "ftp://localhost:1", "http://u:p@localhost:1", "http://localhost:1/?a"}) {
+    EXPECT_EQ(run_command(ClusterStatusCommand{.remote = {address}}), os::kExitUsage) << address;
   }
 }
 
