@@ -5,7 +5,6 @@
 
 #include <memory>
 #include <string>
-#include <utility>
 
 #include "base/telemetry/metrics.h"
 #include "broker/access/crypto/kernel_random.h"

@@ -6,8 +6,6 @@
 
 #include <atomic>
 #include <memory>
-#include <optional>
-#include <string>
 #include <vector>
 
 #include "base/telemetry/log.h"

@@ -10,7 +10,6 @@
 
 #include <array>
 #include <string>
-#include <vector>
 
 #include "base/telemetry/log.h"
 #include "base/telemetry/metrics.h"

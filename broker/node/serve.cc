@@ -3,7 +3,6 @@
 #include <unistd.h>
 
 #include <csignal>
-#include <string>
 #include <utility>
 
 #include "base/os/clocks.h"

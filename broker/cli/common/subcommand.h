@@ -5,7 +5,6 @@
 #pragma once
 
 #include <any>
-#include <memory>
 #include <optional>
 #include <string>
 #include <utility>

@@ -1,7 +1,6 @@
 // A Console is the output of one `godwit ctl` command, and keeps its exit code.
 #pragma once
 
-#include <string>
 #include <string_view>
 
 #include "base/os/exit_code.h"

@@ -7,7 +7,6 @@
 
 #include "base/result.h"
 #include "broker/cli/common/subcommand.h"
-#include "broker/config/sources/setting.h"
 
 namespace godwit::cli {
 

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/config/sources/setting.h"
+#include "base/result.h"
 
 namespace godwit::cli {
 

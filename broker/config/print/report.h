@@ -1,7 +1,7 @@
 // Reports problems to the user before there is a log.
 #pragma once
 
-#include "broker/config/sources/setting.h"
+#include "base/result.h"
 
 namespace godwit::config {
 

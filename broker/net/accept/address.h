@@ -1,7 +1,6 @@
 // Formats socket addresses as text.
 #pragma once
 
-#include <cstdint>
 #include <string>
 
 struct sockaddr;

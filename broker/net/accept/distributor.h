@@ -4,7 +4,6 @@
 // Owner: the application. Thread: the service thread.
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
 #include <vector>
 

@@ -15,11 +15,11 @@
 #include <vector>
 
 #include "base/ids.h"
+#include "base/result.h"
 #include "base/telemetry/log.h"
 #include "base/telemetry/metrics.h"
 #include "broker/config/cluster_plan.h"
 #include "broker/config/config.h"
-#include "broker/config/sources/setting.h"
 #include "broker/mqtt/types/share_strategy.h"
 #include "broker/node/store/commit_thread.h"
 #include "broker/node/store/disk_failure.h"

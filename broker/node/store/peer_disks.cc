@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <filesystem>
 #include <string_view>
-#include <utility>
 
 #include "base/encoding/big_endian.h"
 #include "base/os/user_file.h"

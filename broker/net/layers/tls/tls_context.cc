@@ -7,7 +7,6 @@
 #include <array>
 #include <cstring>
 #include <ctime>
-#include <string_view>
 #include <utility>
 
 #include "base/check.h"

@@ -8,7 +8,6 @@
 // Owner: shared by its connections and the code that hands it out. Thread: any.
 #pragma once
 
-#include <chrono>
 #include <memory>
 #include <vector>
 
