@@ -373,11 +373,9 @@ void Node::build_http() {
   if (config_.http.bind == config::kHttpOff) {
     return;
   }
-  net::HttpServerSettings settings;
-  settings.connections_max = config_.http.connections_max;
-  auto handle = [this](const http::Request& request) { return handlers_->handle(request); };
-  http_ =
-      std::make_unique<net::HttpServer>(settings, service_, std::move(handle), service_metrics_);
+  http_ = std::make_unique<net::HttpServer>(
+      net::HttpServerSettings{.connections_max = config_.http.connections_max}, service_,
+      open_pages_, service_metrics_);
 }
 
 void Node::build_control() {
@@ -392,10 +390,9 @@ void Node::build_control() {
         config_.cluster, ClusterSteering::Needs{shards_->cluster(), receivers(), needs_.clock,
                                                 random_, service_metrics_, log_});
   }
-  auto handle = [this](const http::Request& request) { return handlers_->handle(request); };
   control_ = std::make_unique<net::HttpServer>(
-      net::HttpServerSettings{.connections_max = kControlConnectionsMax}, service_,
-      std::move(handle), control_metrics_);
+      net::HttpServerSettings{.connections_max = kControlConnectionsMax}, service_, open_pages_,
+      control_metrics_);
 }
 
 void Node::bind_http(Problems& problems) {

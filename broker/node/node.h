@@ -119,6 +119,7 @@ class Node {
   std::unique_ptr<admin::SysTopics> sys_topics_;
   std::unique_ptr<NodeOperations> operations_;
   std::unique_ptr<admin::Handlers> handlers_;
+  const net::HttpHandler open_pages_ = [this](const auto& one) { return handlers_->handle(one); };
   crypto::KernelRandom random_;
   std::unique_ptr<ClusterSteering> steering_;  // Null if this node is alone.
   std::unique_ptr<BackupJob> backups_;         // Null without a disk.
