@@ -1,5 +1,5 @@
 add_room(http
-  SOURCES body.cc message.cc parts.cc
-  HEADERS body.h message.h parts.h service.h
+  SOURCES body.cc conditions.cc message.cc origins.cc parts.cc writer.cc
+  HEADERS body.h conditions.h message.h origins.h parts.h service.h writer.h
   MAY_USE base
   PACKAGES fmt::fmt)

@@ -1,10 +1,6 @@
 #include "broker/http/message.h"
 
-#include <fmt/compile.h>
-#include <fmt/format.h>
-
 #include <algorithm>
-#include <array>
 #include <charconv>
 #include <string>
 #include <utility>
@@ -50,15 +46,28 @@ bool is_open(std::string_view target, std::optional<std::string_view> open_below
   return open_below && target.starts_with(*open_below);
 }
 
+// RFC 9112 section 3.2.2: a target may be a whole URL. Removes its start, and returns its host.
+std::optional<std::string_view> take_authority(std::string_view& target) {
+  const std::size_t mark = target.find("://");
+  if (mark == std::string_view::npos || !(names_equal(target.substr(0, mark), "http") ||
+                                          names_equal(target.substr(0, mark), "https"))) {
+    return std::nullopt;
+  }
+  target.remove_prefix(mark + 3);
+  const std::string_view authority = target.substr(0, target.find_first_of("/?"));
+  target.remove_prefix(authority.size());
+  return authority;
+}
+
 Refused take_request_line(std::string_view line, std::optional<std::string_view> open_below,
-                          Head& head) {
+                          Head& head, std::optional<std::string_view>& authority) {
   const std::size_t first = line.find(' ');
   const std::size_t last = line.rfind(' ');
   if (first == std::string_view::npos || first == last) {
     return bad_request("bad request line");
   }
   const std::string_view method = line.substr(0, first);
-  const std::string_view target = line.substr(first + 1, last - first - 1);
+  std::string_view target = line.substr(first + 1, last - first - 1);
   const std::string_view version = line.substr(last + 1);
   if (!is_token(method)) {
     return bad_request("bad method");
@@ -72,14 +81,17 @@ Refused take_request_line(std::string_view line, std::optional<std::string_view>
   if (version != "HTTP/1.1" && version != "HTTP/1.0") {
     return Refusal{505, "only HTTP/1.1 is spoken"};
   }
-  if (method != "GET" && method != "HEAD" && !is_open(target, open_below)) {
+  authority = target.front() == '/' ? std::nullopt : take_authority(target);
+  head.request.target = authority && !target.starts_with('/') ? "/" : "";
+  head.request.target += target;
+  if (method != "GET" && method != "HEAD" && !is_open(head.request.target, open_below)) {
     return Refusal{405, "only GET and HEAD are served"};
   }
-  if (target.front() != '/') {
+  if (head.request.target.front() != '/' ||
+      (authority && (authority->empty() || authority->find('@') != std::string_view::npos))) {
     return bad_request("bad target");
   }
   head.request.method = method;
-  head.request.target = target;
   head.version_1_0 = version == "HTTP/1.0";
   head.keep_alive = !head.version_1_0;
   return std::nullopt;
@@ -121,33 +133,6 @@ Refused judge_fields(Head& head, bool takes_body) {
   return std::nullopt;
 }
 
-std::string_view reason_phrase(unsigned status) {
-  using Phrase = std::pair<unsigned, std::string_view>;
-  static constexpr auto kPhrases = std::to_array<Phrase>({{200, "OK"},
-                                                          {202, "Accepted"},
-                                                          {204, "No Content"},
-                                                          {400, "Bad Request"},
-                                                          {401, "Unauthorized"},
-                                                          {403, "Forbidden"},
-                                                          {404, "Not Found"},
-                                                          {405, "Method Not Allowed"},
-                                                          {408, "Request Timeout"},
-                                                          {409, "Conflict"},
-                                                          {410, "Gone"},
-                                                          {411, "Length Required"},
-                                                          {413, "Content Too Large"},
-                                                          {426, "Upgrade Required"},
-                                                          {429, "Too Many Requests"},
-                                                          {431, "Request Header Fields Too Large"},
-                                                          {500, "Internal Server Error"},
-                                                          {501, "Not Implemented"},
-                                                          {503, "Service Unavailable"},
-                                                          {504, "Gateway Timeout"},
-                                                          {505, "HTTP Version Not Supported"}});
-  const auto* found = std::ranges::find(kPhrases, status, &Phrase::first);
-  return found == kPhrases.end() ? "Unknown" : found->second;
-}
-
 }  // namespace
 
 std::string_view Request::field(std::string_view name) const {
@@ -165,6 +150,10 @@ bool Head::expects_continue() const {
 
 Result<std::optional<Head>, Refusal> parse_head(std::string_view bytes, std::size_t head_bytes_max,
                                                 std::optional<std::string_view> open_below) {
+  // A client of MQTT or TLS would wait in vain for the end of a head.
+  if (!bytes.empty() && !is_token(bytes.substr(0, 1))) {
+    return fail(bad_request("HTTP is expected here"));
+  }
   const std::size_t end = bytes.substr(0, head_bytes_max).find(kHeadEnd);
   if (end == std::string_view::npos) {
     if (bytes.size() >= head_bytes_max) {
@@ -175,7 +164,8 @@ Result<std::optional<Head>, Refusal> parse_head(std::string_view bytes, std::siz
   std::string_view lines = bytes.substr(0, end + kLineEnd.size());
   Head head;
   head.size = end + kHeadEnd.size();
-  if (const Refused refused = take_request_line(take_line(lines), open_below, head)) {
+  std::optional<std::string_view> authority;
+  if (const Refused refused = take_request_line(take_line(lines), open_below, head, authority)) {
     return fail(*refused);
   }
   auto fields = parse_fields(lines);
@@ -185,6 +175,9 @@ Result<std::optional<Head>, Refusal> parse_head(std::string_view bytes, std::siz
   head.request.fields = std::move(*fields);
   if (const Refused refused = judge_fields(head, is_open(head.request.target, open_below))) {
     return fail(*refused);
+  }
+  if (authority) {  // It takes the place of the field Host, and the first field with a name counts.
+    head.request.fields.insert(head.request.fields.begin(), {"Host", std::string(*authority)});
   }
   return std::optional<Head>(std::move(head));
 }
@@ -236,43 +229,6 @@ bool list_has(std::string_view list, std::string_view word, Case letters) {
     list.remove_prefix(comma + 1);
   }
   return false;
-}
-
-Response response_to(const Refusal& refusal) {
-  return {refusal.status, "text/plain; charset=utf-8", std::string(refusal.what) + '\n'};
-}
-
-void append_head(std::string& to, const ResponseHead& head) {
-  const auto out = std::back_inserter(to);
-  fmt::format_to(out, FMT_COMPILE("HTTP/1.1 {} {}\r\n{}"), head.status, reason_phrase(head.status),
-                 head.fields);
-  if (head.status != 204) {
-    to.append("Content-Type: ").append(head.content_type).append(kLineEnd);
-  }
-  if (head.status != 204 && head.body_bytes) {
-    fmt::format_to(out, FMT_COMPILE("Content-Length: {}\r\n"), *head.body_bytes);
-  }
-  to += head.keep_alive ? "Cache-Control: no-store\r\n\r\n"
-                        : "Cache-Control: no-store\r\nConnection: close\r\n\r\n";
-}
-
-std::string format_response(const Response& response, bool with_body, bool keep_alive) {
-  std::string fields;
-  // RFC 9110 section 15.5.6.
-  if (response.status == 405 && find_field(response.fields, "Allow") == nullptr) {
-    fields += "Allow: GET, HEAD\r\n";
-  }
-  // RFC 9110 section 15.5.22, RFC 6455 section 4.4.
-  if (response.status == 426) {
-    fields += "Upgrade: websocket\r\nSec-WebSocket-Version: 13\r\n";
-  }
-  for (const auto& [name, value] : response.fields) {
-    fields.append(name).append(": ").append(value).append(kLineEnd);
-  }
-  std::string text;
-  append_head(text,
-              {response.status, response.content_type, response.body.size(), fields, keep_alive});
-  return with_body ? std::move(text) + response.body : text;
 }
 
 }  // namespace godwit::http

@@ -1,6 +1,5 @@
-// Parses the heads of HTTP/1.1 requests, and formats responses. What the administration, the HTTP
-// door and WebSocket do not need of RFC 9112 is refused with a status, and the connection then
-// ends.
+// Parses the heads of HTTP/1.1 requests. What the administration, the HTTP door and WebSocket do
+// not need of RFC 9112 is refused with a status, and the connection then ends.
 #pragma once
 
 #include <cstddef>
@@ -73,22 +72,5 @@ enum class Case : bool { kIgnored, kMatters };
 
 // Parses the fields of a message whose first line was removed. Each line ends with CRLF.
 [[nodiscard]] Result<std::vector<Field>, Refusal> parse_fields(std::string_view lines);
-
-inline constexpr std::string_view kContinue = "HTTP/1.1 100 Continue\r\n\r\n";
-
-struct ResponseHead {
-  unsigned status = 200;
-  std::string_view content_type;
-  std::optional<std::size_t> body_bytes;  // Without it, the body ends with the connection.
-  std::string_view fields = {};           // These are whole lines.
-  bool keep_alive = false;
-};
-void append_head(std::string& to, const ResponseHead& head);
-
-[[nodiscard]] Response response_to(const Refusal& refusal);
-
-// Formats status line, headers and body. HEAD has `with_body` false but still gets the length.
-[[nodiscard]] std::string format_response(const Response& response, bool with_body,
-                                          bool keep_alive);
 
 }  // namespace godwit::http

@@ -33,6 +33,16 @@ std::optional<std::string> query_decoded(std::string_view raw, bool is_filter) {
   return percent_decoded(text);
 }
 
+std::optional<bool> flag_in(std::string_view text) {
+  const auto is_one_of = [&](std::initializer_list<std::string_view> words) {
+    return std::ranges::any_of(words, [&](std::string_view one) { return names_equal(one, text); });
+  };
+  if (is_one_of({"true", "1", "yes", "on"})) {
+    return true;
+  }
+  return is_one_of({"false", "0", "no", "off"}) ? std::optional(false) : std::nullopt;
+}
+
 std::optional<std::string_view> credentials_in(std::string_view authorization,
                                                std::string_view scheme) {
   return names_equal(authorization.substr(0, authorization.find(' ')), scheme)

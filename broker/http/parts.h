@@ -19,6 +19,13 @@ namespace godwit::http {
 // a `+` that is a whole level stays.
 [[nodiscard]] std::optional<std::string> query_decoded(std::string_view raw, bool is_filter);
 
+// Reads a boolean as the libraries of back ends write it: true, True, 1, yes or on, and opposites.
+[[nodiscard]] std::optional<bool> flag_in(std::string_view text);
+
+// A proxy may decode and shorten a path, but leaves a query alone. So this segment in a path says
+// that the query has the value.
+inline constexpr std::string_view kInQuery = "-";
+
 // Returns the credentials in the value of an Authorization field, if they have this scheme.
 [[nodiscard]] std::optional<std::string_view> credentials_in(std::string_view authorization,
                                                              std::string_view scheme);

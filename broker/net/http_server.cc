@@ -25,6 +25,7 @@
 
 #include "base/check.h"
 #include "broker/http/body.h"
+#include "broker/http/writer.h"
 #include "broker/net/accept/acceptor.h"
 #include "broker/net/probe.h"
 #include "broker/net/sockets/local_path.h"

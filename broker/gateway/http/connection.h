@@ -16,6 +16,7 @@
 #include "broker/gateway/http/context.h"
 #include "broker/gateway/http/responder.h"
 #include "broker/http/body.h"
+#include "broker/http/writer.h"
 
 namespace godwit::door {
 

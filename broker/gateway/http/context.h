@@ -6,6 +6,7 @@
 #include "broker/gateway/http/limits.h"
 #include "broker/gateway/http/probe.h"
 #include "broker/gateway/local/local_clients.h"
+#include "broker/http/writer.h"
 
 namespace godwit::door {
 

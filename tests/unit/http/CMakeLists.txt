@@ -1,2 +1,2 @@
 add_room_test(http LABELS pure
-  SOURCES message_test.cc)
+  SOURCES message_test.cc origins_test.cc)

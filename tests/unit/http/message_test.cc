@@ -4,6 +4,8 @@
 
 #include <string>
 
+#include "broker/http/writer.h"
+
 namespace godwit::http {
 namespace {
 
@@ -22,6 +24,9 @@ const GoodRow kGood[] = {
     {"head", "HEAD / HTTP/1.1\r\nHost: a\r\n\r\n", "HEAD", "/", true},
     {"query", "GET /metrics?name[]=a HTTP/1.1\r\nHost: a\r\n\r\n", "GET", "/metrics?name[]=a",
      true},
+    {"URL", "GET HTTP://b:1/x?y HTTP/1.1\r\nHost: a\r\n\r\n", "GET", "/x?y", true},
+    {"URL without a path", "GET https://b?y HTTP/1.1\r\nHost: a\r\n\r\n", "GET", "/?y", true},
+    {"URL in a path", "GET /http://b HTTP/1.1\r\nHost: a\r\n\r\n", "GET", "/http://b", true},
     {"empty host", "GET / HTTP/1.1\r\nHost:\r\n\r\n", "GET", "/", true},
     {"field names in any case", "GET / HTTP/1.1\r\nhOsT: a\r\ncOnNeCtIoN: CLOSE\r\n\r\n", "GET",
      "/", false},
@@ -59,6 +64,18 @@ TEST(HttpHead, every_truncation_of_a_good_one_waits_for_more) {
   }
 }
 
+TEST(HttpHead, takes_the_host_from_a_url) {
+  const auto head = parse_head("GET http://b:1 HTTP/1.1\r\nHost: a\r\n\r\n", kMax);
+  EXPECT_EQ(head.value().value().request.field("Host"), "b:1");
+}
+
+TEST(HttpDate, has_the_form_of_the_standard) {
+  DateField date;
+  EXPECT_EQ(date.at(784'111'777'999), "Sun, 06 Nov 1994 08:49:37 GMT");
+  EXPECT_EQ(date.at(0), "Thu, 01 Jan 1970 00:00:00 GMT");
+  EXPECT_EQ(date.at(1'798'761'599'000), "Thu, 31 Dec 2026 23:59:59 GMT");
+}
+
 TEST(HttpHead, leaves_what_follows_alone) {
   const std::string two = "GET /a HTTP/1.1\r\nHost: a\r\n\r\nGET /b HTTP/1.1\r\nHost: a\r\n\r\n";
   const auto head = parse_head(two, kMax);
@@ -82,7 +99,10 @@ const BadRow kBad[] = {
     {"control character in the target", "GET /\x01 HTTP/1.1\r\nHost: a\r\n\r\n", 400},
     {"target not ASCII", "GET /\xC3\xA4 HTTP/1.1\r\nHost: a\r\n\r\n", 400},
     {"target without slash", "GET metrics HTTP/1.1\r\nHost: a\r\n\r\n", 400},
-    {"absolute target", "GET http://a/ HTTP/1.1\r\nHost: a\r\n\r\n", 400},
+    {"URL with a user", "GET http://u@a/ HTTP/1.1\r\nHost: a\r\n\r\n", 400},
+    {"URL without a host", "GET http:/// HTTP/1.1\r\nHost: a\r\n\r\n", 400},
+    {"URL of another scheme", "GET ftp://a/ HTTP/1.1\r\nHost: a\r\n\r\n", 400},
+    {"the first byte of TLS", "\x16", 400},
     {"not a method", "G@T / HTTP/1.1\r\nHost: a\r\n\r\n", 400},
     {"not HTTP", "GET / FTP/1.1\r\nHost: a\r\n\r\n", 400},
     {"long version", "GET / HTTP/1.10\r\nHost: a\r\n\r\n", 400},

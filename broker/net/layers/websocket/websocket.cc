@@ -1,4 +1,5 @@
 #include "broker/net/layers/websocket/websocket.h"
+#include "broker/http/writer.h"
 
 #include <algorithm>
 #include <cstring>
