@@ -10,8 +10,8 @@
 
 namespace godwit::http {
 
-std::vector<std::pair<std::string_view, std::string_view>> query_in(std::string_view target) {
-  std::vector<std::pair<std::string_view, std::string_view>> pairs;
+Query query_in(std::string_view target) {
+  Query pairs;
   target.remove_prefix(std::min(path_in(target).size() + 1, target.size()));
   for (const std::string_view pair : split(target, '&')) {
     if (const std::string_view name = pair.substr(0, pair.find('=')); !pair.empty()) {

@@ -12,9 +12,9 @@ namespace godwit::http {
 [[nodiscard]] inline std::string_view path_in(std::string_view target) {
   return target.substr(0, target.find('?'));
 }
-// Returns the names of the query with their values, which are still escaped.
-[[nodiscard]] std::vector<std::pair<std::string_view, std::string_view>> query_in(
-    std::string_view target);
+// The names of a query stand with their values, which are still escaped.
+using Query = std::vector<std::pair<std::string_view, std::string_view>>;
+[[nodiscard]] Query query_in(std::string_view target);
 // A query writes a blank as `+`. People type the wildcard of a filter without an escape, so there
 // a `+` that is a whole level stays.
 [[nodiscard]] std::optional<std::string> query_decoded(std::string_view raw, bool is_filter);

@@ -20,12 +20,14 @@ std::vector<std::string> words_of(const std::string& text) {
 }
 
 net::ServerLayers layers_of(const config::ListenerKind& kind, const config::ListenerConfig& config,
-                            std::shared_ptr<const net::TlsContext> context) {
+                            std::shared_ptr<const net::TlsContext> context, bool is_development) {
   net::ServerLayers layers{
       .proxy_protocol = config.proxy_protocol, .tls = std::move(context), .websocket = {}};
   if (kind.websocket) {
-    layers.websocket = std::make_shared<const net::WebSocketSettings>(net::WebSocketSettings{
-        .path = config.websocket.path, .origins = words_of(config.websocket.origins)});
+    layers.websocket = std::make_shared<const net::WebSocketSettings>(
+        net::WebSocketSettings{.path = config.websocket.path,
+                               .origins = words_of(config.websocket.origins),
+                               .is_for_this_machine = is_development});
   }
   return layers;
 }
@@ -34,6 +36,7 @@ net::ServerLayers layers_of(const config::ListenerKind& kind, const config::List
 
 void Listeners::bind(const config::Config& config, const config::TlsContexts& contexts,
                      const net::Listener::Needs& needs, Problems& problems) {
+  is_development_ = config.profile == config::Profile::kDevelopment;
   std::size_t number = 0;
   for (const config::ListenerKind& kind : config::kListenerKinds) {
     const std::vector<config::ListenerConfig>& list = config.listeners.*kind.list;
@@ -53,13 +56,13 @@ void Listeners::bind_one(const Configured& wanted, const net::Listener::Needs& n
   // The address was validated when the configuration was read.
   const std::vector<config::BindAddress> addresses = config::parse_bind(wanted.config.bind).value();
   for (const config::BindAddress& address : addresses) {
-    auto listener =
-        net::Listener::open({.number = static_cast<std::uint16_t>(wanted.number),
-                             .ip = address.ip,
-                             .port = address.port,
-                             .layers = layers_of(wanted.kind, wanted.config, wanted.context),
-                             .gateway = wanted.kind.gateway},
-                            needs);
+    auto listener = net::Listener::open(
+        {.number = static_cast<std::uint16_t>(wanted.number),
+         .ip = address.ip,
+         .port = address.port,
+         .layers = layers_of(wanted.kind, wanted.config, wanted.context, is_development_),
+         .gateway = wanted.kind.gateway},
+        needs);
     if (listener) {
       bound_.push_back({std::string(wanted.kind.name), (*listener)->address()});
       listeners_.push_back({wanted.number, std::move(*listener)});

@@ -55,6 +55,7 @@ class Listeners {
 
   std::vector<Numbered> listeners_;
   std::vector<BoundAddress> bound_;
+  bool is_development_ = false;
 };
 
 // Returns the names by listener number: "tcp", or "tcp.0" if there are several of a kind.

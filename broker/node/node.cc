@@ -71,9 +71,10 @@ net::IoThreadSettings thread_settings(const config::Config& config) {
   settings.handshakes = {
       .deadline = config.limits.handshake_deadline,
       .unfinished_max = std::max<std::size_t>(1, config.limits.handshakes_max / config.io_threads)};
-  settings.gateways = {
-      {{gateway::GatewayId::kHttp, door::door_with({door_origins(config.listeners)})}},
-      crypto::make_hash_key()};
+  settings.gateways = {{{gateway::GatewayId::kHttp,
+                         door::door_with({door_origins(config.listeners),
+                                          config.profile == config::Profile::kDevelopment})}},
+                       crypto::make_hash_key()};
   settings.close_grace = config.limits.close_grace;
   settings.drain_deadline = std::chrono::seconds(config.drain_seconds);
   return settings;

@@ -157,7 +157,8 @@ constexpr Option origins(std::string_view name, OptionField field) {
           .type = OptionType::kText,
           .help =
               "Origins of the web pages that may connect, parted by blanks, such as "
-              "`https://app.example`. Empty: any. Programs that name no origin are let in.",
+              "`https://app.example`. Empty: any, or in development mode those of this machine. "
+              "Programs that name no origin are let in.",
           .refuse = &refuse_origins,
           .field = field};
 }

@@ -43,10 +43,11 @@ class CallReader {
 
   // Returns a sentence about the first part that is not valid, or an empty text.
   std::string read(const http::Request& request) {
-    if (const Flaw flaw = read_name(http::path_in(request.target)); !flaw.empty()) {
+    auto query = http::query_in(request.target);
+    if (const Flaw flaw = read_name(http::path_in(request.target), query); !flaw.empty()) {
       return fmt::format("The {} {}.", is_about_queue() ? "name of the queue" : "topic", flaw);
     }
-    for (const auto& [name, raw] : http::query_in(request.target)) {
+    for (const auto& [name, raw] : query) {
       if (const Flaw flaw = read_parameter(name, raw); !flaw.empty()) {
         return fmt::format("The parameter `{}` {}.", name, flaw);
       }
@@ -65,12 +66,20 @@ class CallReader {
  private:
   [[nodiscard]] bool is_about_queue() const { return route_.path.ends_with("{name}"); }
 
-  Flaw read_name(std::string_view path) {
+  // Removes the topic from the query, if the path says that it is there.
+  Flaw read_name(std::string_view path, http::Query& query) {
     const std::size_t begin = route_.path.find('{');
     if (begin == std::string_view::npos) {
       return {};
     }
     auto name = percent_decoded(path.substr(begin));
+    if (name == http::kInQuery && !is_about_queue()) {
+      if (const auto given = std::ranges::find(query, "topic", &http::Query::value_type::first);
+          given != query.end()) {
+        name = http::query_decoded(given->second, false);
+        query.erase(given);
+      }
+    }
     if (!name) {
       return "has a % without two hexadecimal digits";
     }
@@ -106,16 +115,19 @@ class CallReader {
       return "is not UTF-8, has %00, or has a % without two hexadecimal digits";
     }
     if (name == "qos") {
-      call_.qos = *value == "0" ? mqtt::Qos::kAtMostOnce : mqtt::Qos::kAtLeastOnce;
-      return *value == "0" || *value == "1" ? "" : "must be 0 or 1";
+      std::uint32_t qos = 0;
+      const bool is_valid = read_number(*value, 0, 2, qos).empty();
+      call_.qos = static_cast<mqtt::Qos>(is_valid ? qos : 0);
+      return is_valid ? "" : "must be 0, 1 or 2";
     }
     return call_.publishes() ? read_for_message(name, *value) : read_for_subscription(name, *value);
   }
 
   Flaw read_for_message(std::string_view name, std::string_view value) {
     if (name == "retain") {
-      call_.retain = value == "true";
-      return value == "true" || value == "false" ? "" : "must be true or false";
+      const std::optional<bool> flag = http::flag_in(value);
+      call_.retain = flag.value_or(false);
+      return flag ? "" : "must be true or false, or 1 or 0";
     }
     if (name == "messageExpiry") {
       return read_number(value, 1, UINT32_MAX, call_.message_expiry_seconds.emplace());

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/encoding/base64.h"
+#include "broker/http/origins.h"
 #include "broker/http/parts.h"
 #include "broker/mqtt/text/utf8.h"
 
@@ -28,27 +29,33 @@ Result<client::ClientSettings, Problem> login_of(std::string_view authorization)
   return settings;
 }
 
-Result<std::string, Problem> check_origin(const http::Request& request,
-                                          std::span<const std::string> origins) {
+Result<std::string, Problem> check_origin(const http::Request& request, const Origins& origins) {
   const std::string* origin = http::find_field(request.fields, "Origin");
-  if (origin == nullptr) {
-    // An image or a script of a foreign page names no origin, but could take a group's messages.
-    if (request.field("Sec-Fetch-Site").ends_with("-site") && request.target != "/") {
-      return fail(Problem{Problem::kForeignOrigin});
-    }
-    return std::string();
-  }
-  const auto is_origin = [&](const std::string& one) { return http::names_equal(one, *origin); };
-  if (std::ranges::any_of(origins, is_origin)) {
+  const auto is_named = [&](const std::string& one) { return http::names_equal(one, *origin); };
+  if (origin != nullptr && std::ranges::any_of(origins.named, is_named)) {
     return "Access-Control-Allow-Origin: " + *origin +
-           "\r\nAccess-Control-Allow-Credentials: true\r\nVary: Origin\r\n";
+           "\r\nAccess-Control-Allow-Credentials: true\r\nVary: Origin\r\n"
+           "Access-Control-Expose-Headers: Allow, Retry-After, WWW-Authenticate\r\n";
   }
-  // A proxy may have ended TLS, so the scheme of the listener says nothing.
-  const std::string host(request.field("Host"));
-  if (!host.empty() && (is_origin("http://" + host) || is_origin("https://" + host))) {
-    return std::string();
+  // An image or a script of a foreign page names no origin, but could take a group's messages.
+  const bool is_embedded = origin == nullptr &&
+                           request.field("Sec-Fetch-Site").ends_with("-site") &&
+                           request.target != "/";
+  if (is_embedded || !http::is_same_origin(request)) {
+    return fail(Problem{Problem::kForeignOrigin});
   }
-  return fail(Problem{Problem::kForeignOrigin});
+  // No browser leaves Host out.
+  const std::string_view host = request.field("Host");
+  const auto has_host = [&](const std::string& one) {
+    return http::names_equal(http::host_of_origin(one), host);
+  };
+  if (origins.is_for_this_machine && !host.empty() && !http::is_from_this_machine(request) &&
+      std::ranges::none_of(origins.named, has_host)) {
+    return fail(Problem{Problem::kForeignOrigin,
+                        "Development mode serves only localhost and loopback addresses. For "
+                        "another name, add its origin to the option `origins` of this listener."});
+  }
+  return std::string();
 }
 
 }  // namespace godwit::door

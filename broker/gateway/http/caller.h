@@ -15,9 +15,14 @@ namespace godwit::door {
 // has the same form as Basic credentials. An empty field stands for no credentials.
 [[nodiscard]] Result<client::ClientSettings, Problem> login_of(std::string_view authorization);
 
+struct Origins {
+  std::span<const std::string> named;
+  bool is_for_this_machine = false;  // Other hosts than loopback are served only if they are named.
+};
+
 // A browser adds a visitor's password or certificate to the requests of any page. So only the
-// door's own page and those of `origins` are served. Returns the CORS fields of the answer.
+// door's own page and the named ones are served. Returns the CORS fields of the answer.
 [[nodiscard]] Result<std::string, Problem> check_origin(const http::Request& request,
-                                                        std::span<const std::string> origins);
+                                                        const Origins& origins);
 
 }  // namespace godwit::door

@@ -82,10 +82,6 @@ void Connection::advance(std::string_view& input, const Router& router) {
 }
 
 void Connection::take_head(std::string_view& input, const Router& router) {
-  // A client of MQTT or TLS would wait in vain for the end of a head.
-  if (input.front() < 'A' || input.front() > 'Z') {
-    return refuse({Problem::kBadRequest});
-  }
   const auto head = http::parse_head(input, Limits::kHeadBytes, "");
   if (!head) {
     refuse(problem_of(head.error()));
@@ -104,13 +100,7 @@ void Connection::begin_request(const http::Head& head, const Router& router) {
               .is_head = request.method == "HEAD",
               .expects_continue = head.expects_continue(),
               .is_from_script = request.field("Sec-Fetch-Dest") == "empty"});
-  if (!head.has_readable_body()) {
-    refuse({Problem::kBadRequest, "The only Transfer-Encoding is `chunked`, in HTTP/1.1."});
-  } else if (head.body_bytes > bytes_max) {
-    refuse({Problem::kTooLarge});
-  } else {
-    router(*this, request);
-  }
+  router(*this, head);
 }
 
 void Connection::hand_to(Responder& responder) {
@@ -155,6 +145,7 @@ void Connection::write_head(http::ResponseHead head) {
   if (request_ != nullptr) {
     head.fields = request_->answer_fields.append(head.fields);
   }
+  head.date = context_.date.at(context_.port.settings().milliseconds_since_1970());
   context_.head.clear();
   http::append_head(context_.head, head);
   write(context_.head);
@@ -176,12 +167,16 @@ void Connection::refuse(const Problem& problem) {
     return refuse({Problem::kUnconfirmed});
   }
   context_.probe.refused[problem.kind]->increment();
+  // An EventSource gives up at any status but 200, and tries again when a stream ends.
+  if (request_ != nullptr && request_->is_event_source && problem.is_passing()) {
+    begin_stream();
+  }
   if (phase_ == Phase::kStream) {
     write(last_event(problem));
     return end_request(false);
   }
   const unsigned status = kProblems[problem.kind].status;
-  std::string_view fields = status == 429 || status == 503 ? "Retry-After: 1\r\n" : "";
+  std::string_view fields = problem.is_passing() ? "Retry-After: 1\r\n" : "";
   if (status == 401) {
     // Basic would make the browser ask for a password, behind the back of the script.
     fields = request_->is_from_script

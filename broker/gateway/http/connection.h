@@ -27,7 +27,8 @@ struct Request {
   bool keeps_alive = false;
   bool is_head = false;
   bool expects_continue = false;
-  bool is_from_script = false;                   // A script of a web page has sent it.
+  bool is_from_script = false;   // A script of a web page has sent it.
+  bool is_event_source = false;  // It asks for a stream, and accepts server-sent events.
   mqtt::PacketId packet_id = mqtt::kNoPacketId;  // It is set once a PUBLISH waits for its PUBACK.
 };
 
@@ -41,7 +42,7 @@ struct Answer {
 class Connection {
  public:
   // The router must answer a request, or hand it to a responder.
-  using Router = std::function<void(Connection&, const http::Request&)>;
+  using Router = std::function<void(Connection&, const http::Head&)>;
 
   Connection(Context& context, front::ConnectionIndex index, std::uint16_t listener);
   ~Connection();

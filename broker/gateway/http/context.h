@@ -16,7 +16,8 @@ struct Context {
   front::GatewayPort& port = clients.port();
   gateway::Budget budget = {port.settings(), probe.held_bytes};
   gateway::DueList due = {};  // These connections go on in the next turn.
-  std::string head = {};      // The head of each answer is made here.
+  http::DateField date = {};
+  std::string head = {};  // The head of each answer is made here.
 
   [[nodiscard]] Instant now() const { return clients.now(); }
   [[nodiscard]] const mqtt::CodecLimits& codec() const { return port.settings().limits.codec; }

@@ -8,6 +8,8 @@
 #include "broker/gateway/http/caller.h"
 #include "broker/gateway/http/clients/choice.h"
 #include "broker/gateway/http/page/documents.h"
+#include "broker/http/conditions.h"
+#include "broker/http/parts.h"
 
 namespace godwit::door {
 
@@ -32,7 +34,8 @@ class Door final : public gateway::Gateway {
   }
 
  private:
-  void route(Connection& caller, const http::Request& request);
+  void route(Connection& caller, const http::Head& head);
+  [[nodiscard]] Result<Call, Problem> call_of(const http::Head& head) const;
   void serve(Connection& caller, const http::Request& request);
 
   const DoorSettings settings_;
@@ -42,15 +45,34 @@ class Door final : public gateway::Gateway {
   Instant next_sweep_ = kNever;
 };
 
-void Door::route(Connection& caller, const http::Request& request) {
-  auto cors = check_origin(request, settings_.origins.at(caller.listener()));
+Result<Call, Problem> Door::call_of(const http::Head& head) const {
+  if (!head.has_readable_body()) {
+    return fail(
+        Problem{Problem::kBadRequest, "The only Transfer-Encoding is `chunked`, in HTTP/1.1."});
+  }
+  if (head.body_bytes > context_.codec().maximum_packet_size) {
+    return fail(Problem{Problem::kTooLarge});
+  }
+  auto call = parse_call(head.request, context_.codec());
+  const auto unmet = call ? http::unmet_field(head.request) : std::nullopt;
+  return unmet ? fail(problem_of(*unmet)) : std::move(call);
+}
+
+// The origin is judged first, so that every answer to an allowed page has the CORS fields.
+void Door::route(Connection& caller, const http::Head& head) {
+  const http::Request& request = head.request;
+  auto cors =
+      check_origin(request, {settings_.origins.at(caller.listener()), settings_.is_development});
   if (!cors) {
     return caller.refuse(cors.error());
   }
   std::string& fields = caller.request().answer_fields;
   fields = std::move(*cors);
-  auto call = parse_call(request, context_.codec());
+  auto call = call_of(head);
   if (call) {
+    caller.request().is_event_source =
+        call->kind == Call::kListen && request.method == "GET" &&
+        http::weight_of("text/event-stream", request.field("Accept")) > 0;
     caller.request().call = std::move(*call);
     return serve(caller, request);
   }
@@ -62,10 +84,12 @@ void Door::route(Connection& caller, const http::Request& request) {
   if (request.method != "OPTIONS") {
     return caller.refuse(call.error());
   }
+  // An allowed page may send any field. The parser lets no line end into a value.
+  const std::string_view asked = request.field("Access-Control-Request-Headers");
   fields += fmt::format(
       "Access-Control-Allow-Methods: {}\r\nAccess-Control-Max-Age: 600\r\n"
-      "Access-Control-Allow-Headers: Authorization, Content-Type, Last-Event-ID\r\n",
-      methods);
+      "Access-Control-Allow-Headers: Authorization, Content-Type, Last-Event-ID{}{}\r\n",
+      methods, asked.empty() ? "" : ", ", asked);
   caller.answer({.status = 204});
 }
 

@@ -10,6 +10,7 @@ namespace godwit::door {
 
 struct DoorSettings {
   std::vector<std::vector<std::string>> origins;  // Each listener serves these foreign web pages.
+  bool is_development = false;
 };
 
 [[nodiscard]] gateway::GatewaySettings::Make door_with(DoorSettings settings);

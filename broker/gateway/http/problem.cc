@@ -38,8 +38,10 @@ Problem problem_of(mqtt::ReasonCode reason) {
 
 Problem problem_of(const http::Refusal& refusal) {
   const auto* row = std::ranges::find(kProblems, refusal.status, &ProblemRow::status);
-  return {static_cast<Problem::Kind>(row - kProblems.begin()),
-          refusal.status == 400 ? fmt::format("The request is malformed: {}.", refusal.what) : ""};
+  const auto kind = static_cast<Problem::Kind>(row - kProblems.begin());
+  return {kind, kind == Problem::kTooLarge
+                    ? ""
+                    : fmt::format("The request is refused: {}.", refusal.what)};
 }
 
 Problem problem_of(client::RequestError error) {
@@ -53,8 +55,11 @@ Problem problem_of(client::RequestError error) {
 
 std::string json_of(const Problem& problem) {
   const ProblemRow& row = kProblems[problem.kind];
-  return fmt::format(R"({{"error":"{}","message":{}}})", row.name,
-                     client::json_string(problem.detail.empty() ? row.sentence : problem.detail));
+  return fmt::format(R"({{"error":"{0}","message":{1},"type":"urn:godwit:problem:{0}",)"
+                     R"("title":{2},"status":{3},"detail":{1}}})",
+                     row.name,
+                     client::json_string(problem.detail.empty() ? row.sentence : problem.detail),
+                     client::json_string(row.sentence), row.status);
 }
 
 }  // namespace godwit::door

@@ -25,7 +25,10 @@ struct Problem {
     kWrongMethod,
     kTooSlow,
     kQueueInUse,
+    kFalseCondition,
     kTooLarge,
+    kUnknownEncoding,
+    kUnknownExpectation,
     kQuotaExceeded,
     kHeadTooLarge,
     kNotOffered,
@@ -35,6 +38,9 @@ struct Problem {
   };
   Kind kind;
   std::string detail = {};  // If it is empty, the sentence of the kind applies.
+
+  // Returns whether the same request may succeed in a moment.
+  [[nodiscard]] bool is_passing() const { return kind == kQuotaExceeded || kind == kUnavailable; }
 };
 
 struct ProblemRow {
@@ -52,7 +58,10 @@ inline constexpr auto kProblems = std::to_array<ProblemRow>({
     {405, "wrong_method", "The path does not take this method."},
     {408, "too_slow", "The request arrives too slowly."},
     {409, "queue_in_use", "A newer request has taken the queue over."},
+    {412, "false_condition", "The condition of the request is false."},
     {413, "too_large", "The message is larger than the broker takes."},
+    {415, "unknown_encoding", "The body has a Content-Encoding."},
+    {417, "unknown_expectation", "The field Expect is not known."},
     {429, "quota_exceeded", "A limit of the broker is reached. Try again."},
     {431, "head_too_large", "The head of the request is too large."},
     {501, "not_offered", "The broker is configured without a feature that this request needs."},
@@ -66,6 +75,7 @@ static_assert(kProblems.size() == Problem::kWrongVersion + 1);
 [[nodiscard]] Problem problem_of(mqtt::ReasonCode reason);
 [[nodiscard]] Problem problem_of(const http::Refusal& refusal);
 [[nodiscard]] Problem problem_of(client::RequestError error);
+// Returns the members of the door's own form, and those of RFC 9457.
 [[nodiscard]] std::string json_of(const Problem& problem);
 
 }  // namespace godwit::door

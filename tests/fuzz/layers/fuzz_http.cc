@@ -9,6 +9,7 @@
 #include "broker/gateway/http/caller.h"
 #include "broker/gateway/http/limits.h"
 #include "broker/http/body.h"
+#include "broker/http/conditions.h"
 #include "broker/mqtt/codec/decoder.h"
 #include "broker/mqtt/codec/encoder.h"
 
@@ -74,8 +75,12 @@ void check_request(std::string_view wire) {
     const auto login = login_of(*field);
     CHECK(!login || client::check(*login));
   }
+  if (const auto unmet = http::unmet_field(request)) {
+    CHECK(kProblems.at(problem_of(*unmet).kind).status == unmet->status);
+  }
   const std::string allowed = "http://a";
-  const std::string cors = check_origin(request, {&allowed, 1}).value_or("");
+  const std::string cors =
+      check_origin(request, {{&allowed, 1}, wire.size() % 2 == 0}).value_or("");
   CHECK(cors.empty() || http::names_equal(http::parse_fields(cors)->front().value, allowed));
 }
 

@@ -145,8 +145,8 @@ async function send(method) {
   const topic = input('topic').value;
   say('outcome', 'quiet', 'Sending');
   try {
-    // Slashes are escaped too, or the browser would resolve a level `..`.
-    await request(`v1/topics/${encodeURIComponent(topic)}`,
+    // In a path, the browser would resolve a level `..`, and a proxy would drop an empty one.
+    await request(`v1/topics/-?topic=${encodeURIComponent(topic)}`,
       {method, body: method === 'DELETE' ? null : input('payload').value});
     say('outcome', 'good', `${kDone[method]} ${topic}`);
   } catch (error) {

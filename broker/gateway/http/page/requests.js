@@ -23,7 +23,8 @@ class Refusal extends Error {
 async function request(path, options) {
   const answer = await fetch(path, {
     ...options,
-    headers: authorization ? {authorization} : {},
+    // The first field shows that this page is the door's own, if a proxy has changed Host.
+    headers: {'x-requested-with': 'godwit', ...(authorization && {authorization})},
     // Client certificates need credentials. In an insecure context the door cannot recognise a
     // script, and its 401 would open the browser's own dialog.
     credentials: isSecureContext ? 'same-origin' : 'omit',

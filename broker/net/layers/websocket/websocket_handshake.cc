@@ -8,6 +8,7 @@
 
 #include "base/check.h"
 #include "base/encoding/base64.h"
+#include "broker/http/origins.h"
 
 namespace godwit::net {
 namespace {
@@ -58,7 +59,10 @@ bool asks_for_websocket(const std::vector<http::Field>& fields) {
 
 bool may_connect(const std::vector<http::Field>& fields, const WebSocketSettings& settings) {
   const std::string* origin = http::find_field(fields, "Origin");
-  return settings.origins.empty() || origin == nullptr ||
+  if (origin != nullptr && settings.origins.empty()) {
+    return !settings.is_for_this_machine || http::is_loopback(http::host_of_origin(*origin));
+  }
+  return origin == nullptr ||
          std::ranges::find(settings.origins, *origin) != settings.origins.end();
 }
 

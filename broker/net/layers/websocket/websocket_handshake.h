@@ -19,6 +19,7 @@ struct WebSocketSettings {
   // Origins of the pages that may connect: "https://app.example". An empty list allows all.
   // Browsers send a page's true origin; other programs send none and are not checked.
   std::vector<std::string> origins;
+  bool is_for_this_machine = false;  // An empty list then allows only pages of this machine.
 };
 
 // Returns the server's response to a request, "101 Switching Protocols", or the refusal.
