@@ -46,6 +46,7 @@ Client::Client(ClientSettings settings)
       limits_(settings.limits),
       version_(settings.version),
       acknowledges_late_(settings.acknowledges_late),
+      never_releases_(settings.never_releases),
       settings_(std::make_unique<ClientSettings>(std::move(settings))) {
   CHECK(check(*settings_).has_value());
 }

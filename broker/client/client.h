@@ -156,6 +156,7 @@ class Client {
   const ClientLimits limits_;
   const mqtt::ProtocolVersion version_;
   const bool acknowledges_late_;
+  const bool never_releases_;
   std::unique_ptr<ClientSettings> settings_;  // Null after the CONNACK, with `connects_once`.
   std::variant<Ended, AwaitingConnack, Online> state_;
   ServerOffer offer_;

@@ -137,7 +137,9 @@ void Client::Incoming::operator()(const mqtt::PublishAck& packet) const {
     case PacketType::kPuback:
       return settle(client.window_.puback(packet.packet_id), packet);
     case PacketType::kPubrec:
-      return settle(client.window_.pubrec(packet.packet_id, is_error(packet.reason_code)), packet);
+      return settle(client.window_.pubrec(packet.packet_id,
+                                          is_error(packet.reason_code) || client.never_releases_),
+                    packet);
     case PacketType::kPubcomp:
       return settle(client.window_.pubcomp(packet.packet_id), packet);
     default:

@@ -83,7 +83,7 @@ AckOutcome SendWindow::puback(mqtt::PacketId id) {
   return AckOutcome::kFinished;
 }
 
-AckOutcome SendWindow::pubrec(mqtt::PacketId id, bool is_error) {
+AckOutcome SendWindow::pubrec(mqtt::PacketId id, bool is_last) {
   InFlight* entry = find(id);
   if (entry == nullptr) {
     return AckOutcome::kUnknown;
@@ -92,7 +92,7 @@ AckOutcome SendWindow::pubrec(mqtt::PacketId id, bool is_error) {
     return AckOutcome::kWrongPacket;
   }
   if (entry->state == SendState::kAwaitPubrec) {
-    if (is_error) {  // MQTT-4.4.0-2
+    if (is_last) {  // MQTT-4.4.0-2
       finish(*entry);
       return AckOutcome::kFinished;
     }

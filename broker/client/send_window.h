@@ -62,7 +62,7 @@ class SendWindow {
   [[nodiscard]] const InFlight* next_resend();
 
   AckOutcome puback(mqtt::PacketId id);
-  AckOutcome pubrec(mqtt::PacketId id, bool is_error);
+  AckOutcome pubrec(mqtt::PacketId id, bool is_last);
   AckOutcome pubcomp(mqtt::PacketId id);
   // Removes a message that cannot be resent.
   void drop(mqtt::PacketId id);

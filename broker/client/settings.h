@@ -70,6 +70,9 @@ struct ClientSettings {
   bool adopts_session = false;
   // A QoS 1 message gets its PUBACK only through Client::acknowledge.
   bool acknowledges_late = false;
+  // A QoS 2 message is finished with its PUBREC, and gets no PUBREL. The session then keeps its id,
+  // and does not publish the message again if a later client sends it under that id.
+  bool never_releases = false;
   // The client forgets the contents of CONNECT, such as the password, once it has its CONNACK. It
   // cannot connect again.
   bool connects_once = false;

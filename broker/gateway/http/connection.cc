@@ -74,7 +74,7 @@ void Connection::advance(std::string_view& input, const Router& router) {
   if (phase_ == Phase::kLogin && responder_->has_logged_in()) {
     phase_ = Phase::kBody;
     wait_for(Limits::kBodyStep);
-    write(request_->expects_continue ? http::kContinue : "");
+    write(std::exchange(request_->expects_continue, false) ? http::kContinue : "");
   }
   if (phase_ == Phase::kBody) {
     take_body(input);
@@ -104,6 +104,7 @@ void Connection::begin_request(const http::Head& head, const Router& router) {
 }
 
 void Connection::hand_to(Responder& responder) {
+  leave_responder();
   responder_ = &responder;
   place_ = responder.callers.insert(responder.callers.end(), this);
   phase_ = Phase::kLogin;

@@ -65,6 +65,7 @@ class Connection {
 
   // The request exists from its head until its answer begins.
   [[nodiscard]] Request& request() { return *request_; }
+  // A responder may hand on a request that it has been served.
   void hand_to(Responder& responder);
   void wait_for(Duration time) { deadline_ = context_.now() + time; }
   void answer(const Answer& answer);

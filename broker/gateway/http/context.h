@@ -16,6 +16,9 @@ struct Context {
   front::GatewayPort& port = clients.port();
   gateway::Budget budget = {port.settings(), probe.held_bytes};
   gateway::DueList due = {};  // These connections go on in the next turn.
+  std::size_t keys_left =
+      0;  // So many requests with an Idempotency-Key may come until `keys_until`.
+  Instant keys_until = Instant::min();
   http::DateField date = {};
   std::string head = {};  // The head of each answer is made here.
 

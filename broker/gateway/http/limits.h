@@ -20,6 +20,10 @@ struct Limits : gateway::Limits {
   static constexpr std::uint32_t kWaitSeconds = 300;
   // A socket with more unsent output gets no further events and answers.
   static constexpr std::size_t kUnsentBytes = std::size_t{64} << 10U;
+  // The session of an Idempotency-Key lives this long after its last use. In each such time, a node
+  // takes as many requests with a key as fit into its budget at kKeyBytes each.
+  static constexpr std::chrono::seconds kKeyTime = std::chrono::minutes(10);
+  static constexpr std::size_t kKeyBytes = 2'048;
 
   static constexpr Duration kHead = std::chrono::seconds(10);  // It counts from the first byte.
   // A body must bring kBodyStepBytes, or its end, in each kBodyStep.

@@ -15,37 +15,108 @@ namespace godwit::door {
 
 namespace {
 
-std::unique_ptr<DoorClient> make_client(Call::Kind kind, DoorClient::Needs needs,
-                                        Context& context) {
-  switch (kind) {
-    case Call::kRead:
-      return std::make_unique<ValueReader>(std::move(needs), context);
-    case Call::kListen:
-      return std::make_unique<EventStream>(std::move(needs), context);
-    case Call::kFetch:
-      return std::make_unique<QueueReader>(std::move(needs), context);
-    case Call::kDeleteQueue:
-      return std::make_unique<QueueRemover>(std::move(needs), context);
-    default:
-      return std::make_unique<Publisher>(std::move(needs), context);
-  }
+gateway::Caller caller_of(const Connection& connection, std::string_view authorization) {
+  const front::Connection& socket = connection.socket();
+  return {connection.listener(),
+          socket.address,
+          socket.answered_early,
+          socket.certificate_name == nullptr ? std::string_view() : *socket.certificate_name,
+          authorization,
+          {}};
 }
 
-void choose_session(client::ClientSettings& settings, const Call& call,
-                    std::string_view certified) {
-  settings.limits.receive_maximum = Limits::kBatchMessages;
-  if (call.kind != Call::kFetch && call.kind != Call::kDeleteQueue) {
-    return;
-  }
-  // Each user has queues of its own. The front refuses a name that the login does not prove.
+// Each user has sessions of its own. The front refuses a name that the login does not prove.
+void name_session(client::ClientSettings& settings, const gateway::Caller& caller,
+                  std::string_view name) {
+  const std::string_view certified = caller.certificate_name;
   settings.client_id = fmt::format(
       "{}{}/{}", front::kLocalClientPrefix,
-      percent_encoded(certified.empty() ? settings.user_name.value_or("") : certified), call.name);
-  if (call.kind == Call::kFetch) {
-    settings.clean_start = false;
-    settings.adopts_session = true;
-    settings.acknowledges_late = true;
-    settings.session_expiry_seconds = call.session_expiry_seconds;
+      percent_encoded(certified.empty() ? settings.user_name.value_or("") : certified), name);
+}
+
+void keep_session(client::ClientSettings& settings, std::uint32_t seconds) {
+  settings.clean_start = false;
+  settings.adopts_session = true;
+  settings.session_expiry_seconds = seconds;
+}
+
+template <class Client>
+Result<Responder*, Problem> log_in(const gateway::Caller& caller, client::ClientSettings settings,
+                                   Context& context) {
+  const auto made = context.clients.log_in(
+      caller, std::move(settings),
+      [&](DoorClient::Needs needs) { return std::make_unique<Client>(std::move(needs), context); });
+  return made ? Result<Responder*, Problem>(static_cast<Client*>(*made))
+              : fail(problem_of(made.error()));
+}
+
+// Every node computes the same name. No queue has it, because it has a dot.
+std::string name_of_key(const Request& request) {
+  std::string name = "key.";
+  for (std::uint64_t half = 0; half < 2; ++half) {
+    std::uint64_t hash = siphash({0, half}, as_bytes(request.call.idempotency_key));
+    hash = siphash({hash, half}, as_bytes(request.call.name));
+    name += fmt::format("{:016x}", siphash({hash, half}, as_bytes(request.body.text())));
+  }
+  return name;
+}
+
+bool takes_one_more_key(Context& context) {
+  if (context.now() >= context.keys_until) {
+    context.keys_until = context.now() + Limits::kKeyTime;
+    context.keys_left =
+        context.port.settings().memory_budget_bytes / Limits::kBudgetDivisor / Limits::kKeyBytes;
+  }
+  const bool has_room = context.keys_left > 0;
+  context.keys_left -= has_room ? 1 : 0;
+  return has_room;
+}
+
+// A body is read only after a login, and the name of a key's session needs the body. So a KeyRelay
+// has the first login, and hands the request on.
+class KeyRelay final : public DoorClient {
+ public:
+  using DoorClient::DoorClient;
+
+  void serve(Connection& connection) override {
+    if (!takes_one_more_key(context())) {
+      return connection.refuse(
+          {Problem::kQuotaExceeded,
+           "Too many requests with an Idempotency-Key have come in the last minutes."});
+    }
+    const Request& request = connection.request();
+    const gateway::Caller caller = caller_of(connection, request.call.authorization);
+    client::ClientSettings settings = login_of(caller.credentials).value();
+    name_session(settings, caller, name_of_key(request));
+    keep_session(settings, Limits::kKeyTime.count());
+    settings.never_releases = true;
+    const auto publisher = log_in<Publisher>(caller, std::move(settings), context());
+    if (!publisher) {
+      return connection.refuse(publisher.error());
+    }
+    connection.hand_to(**publisher);
+  }
+};
+
+Result<Responder*, Problem> new_client(const Call& call, const gateway::Caller& caller,
+                                       client::ClientSettings settings, Context& context) {
+  settings.limits.receive_maximum = Limits::kBatchMessages;
+  switch (call.kind) {
+    case Call::kRead:
+      return log_in<ValueReader>(caller, std::move(settings), context);
+    case Call::kListen:
+      return log_in<EventStream>(caller, std::move(settings), context);
+    case Call::kFetch:
+      name_session(settings, caller, call.name);
+      keep_session(settings, call.session_expiry_seconds);
+      settings.acknowledges_late = true;
+      return log_in<QueueReader>(caller, std::move(settings), context);
+    case Call::kDeleteQueue:
+      name_session(settings, caller, call.name);
+      return log_in<QueueRemover>(caller, std::move(settings), context);
+    default:
+      return call.idempotency_key.empty() ? log_in<Publisher>(caller, std::move(settings), context)
+                                          : log_in<KeyRelay>(caller, std::move(settings), context);
   }
 }
 
@@ -54,30 +125,20 @@ void choose_session(client::ClientSettings& settings, const Call& call,
 Result<Responder*, Problem> client_for(Connection& connection, std::string_view authorization,
                                        Context& context) {
   const Call& call = connection.request().call;
-  const front::Connection& socket = connection.socket();
-  const std::string queue =
-      call.kind == Call::kFetch ? fmt::format("{} {}", call.name, call.session_expiry_seconds) : "";
-  const gateway::Caller caller{
-      connection.listener(),
-      socket.address,
-      socket.answered_early,
-      socket.certificate_name == nullptr ? std::string_view() : *socket.certificate_name,
-      authorization,
-      call.publishes() || !queue.empty() ? std::optional<std::string_view>(queue) : std::nullopt};
+  gateway::Caller caller = caller_of(connection, authorization);
+  std::string queue;
+  if (call.kind == Call::kFetch) {
+    caller.purpose = queue = fmt::format("{} {}", call.name, call.session_expiry_seconds);
+  } else if (call.publishes()) {
+    caller.purpose = call.idempotency_key.empty() ? "" : "key";
+  }
   // The listener is one of the door's, so its clients are too.
   if (gateway::LocalClient* shared = context.clients.find_shared(caller)) {
     return static_cast<DoorClient*>(shared);
   }
   auto settings = login_of(authorization);
-  if (!settings) {
-    return fail(settings.error());
-  }
-  choose_session(*settings, call, caller.certificate_name);
-  const auto made = context.clients.log_in(
-      caller, std::move(*settings),
-      [&](DoorClient::Needs needs) { return make_client(call.kind, std::move(needs), context); });
-  return made ? Result<Responder*, Problem>(static_cast<DoorClient*>(*made))
-              : fail(problem_of(made.error()));
+  return settings ? new_client(call, caller, *std::move(settings), context)
+                  : fail(settings.error());
 }
 
 }  // namespace godwit::door

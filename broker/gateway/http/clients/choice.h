@@ -1,4 +1,8 @@
 // Publishes share a client, and so do the requests to one queue. Any other request has its own.
+//
+// A publish with an Idempotency-Key gets a persistent session that is named after key and message.
+// It is sent at QoS 2 under the first packet id, which is never released. So the shard of that
+// session publishes it once, whichever nodes its repeats reach.
 #pragma once
 
 #include <string_view>

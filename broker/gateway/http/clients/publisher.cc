@@ -34,6 +34,9 @@ void Publisher::serve(Connection& caller) {
         {Problem::kBadRequest,
          "MQTT cannot retain an empty message. DELETE removes a retained message."});
   }
+  if (!request.call.idempotency_key.empty() && protocol().offer().session_expiry_seconds == 0U) {
+    return caller.refuse({Problem::kNotOffered, "Idempotency-Key needs persistent sessions."});
+  }
   waiting_.push_back(&caller);
   go_on();
 }
