@@ -111,7 +111,7 @@ SUB_ROOMS = {
     "broker/gateway/http": "page clients",
     "broker/mqtt": "types text codec",
     "broker/mqtt/codec": "decode encode",
-    "broker/net": "layers sockets client io accept",
+    "broker/net": "layers sockets client io accept server",
     "broker/net/layers": "tls websocket",
     "broker/node": "process store shards status admin",
     "broker/records": "protobuf commands peers rows",

@@ -9,7 +9,9 @@
 #include "broker/admin/metrics/metrics_text.h"
 #include "broker/admin/metrics/process_metrics.h"
 #include "broker/admin/page/page.h"
+#include "broker/http/conditions.h"
 #include "broker/http/parts.h"
+#include "broker/http/writer.h"
 
 namespace godwit::admin {
 namespace {
@@ -110,6 +112,9 @@ Response index(const Operations& operations, const Request& request) {
 }  // namespace
 
 Response Handlers::handle(const Request& request) const {
+  if (const auto unmet = http::unmet_field(request)) {
+    return http::response_to(*unmet);
+  }
   const std::string_view path = http::path_in(request.target);
   for (const OpenPage& page : kPages) {
     if (page.path == path) {

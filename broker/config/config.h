@@ -87,6 +87,7 @@ inline constexpr std::string_view kHttpOff = "off";
 
 struct HttpConfig {
   std::string bind = "localhost:9883";  // Or kHttpOff.
+  TlsCertificateConfig certificate;     // Without its files, there is no TLS.
   std::uint32_t connections_max = 100;
   std::string tokens_file;  // Empty: only the socket in the directory serves the administration.
 };

@@ -21,7 +21,7 @@ class Service {
   // Returns how many bytes the body may have, or a response, before any of the body is read.
   [[nodiscard]] virtual Result<std::size_t, Response> screen(const Head& head,
                                                              const Peer& peer) = 0;
-  // Returns the response to a request whose body the server does not take.
+  // Returns the response to a request that the server does not pass on.
   [[nodiscard]] virtual Response refuse(const Refusal& refusal) = 0;
   // Any thread may call `reply` once, for as long as the server exists.
   virtual void serve(Request request, const Peer& peer, std::function<void(Response)> reply) = 0;

@@ -1,5 +1,7 @@
 add_room(net
-  SOURCES authentication_pool.cc http_server.cc probe.cc
+  SOURCES authentication_pool.cc probe.cc
+          server/http_connection.cc server/http_connection.h server/http_exchanges.cc
+          server/http_exchanges.h server/http_server.cc
           accept/acceptor.cc accept/acceptor.h accept/address.cc accept/distributor.cc
           accept/listener.cc accept/placement.cc accept/service_thread.cc
           client/client_connection.cc client/client_layers.cc client/client_socket.cc
@@ -15,7 +17,7 @@ add_room(net
           layers/websocket/websocket_frame.cc layers/websocket/websocket_handshake.cc
           sockets/local_path.cc sockets/closer.cc sockets/flusher.cc sockets/owned_socket.cc sockets/poller.cc
           sockets/reader.cc sockets/rest.cc sockets/socket_table.cc
-  HEADERS authentication_pool.h http_server.h probe.h
+  HEADERS authentication_pool.h probe.h server/http_server.h
           accept/address.h accept/distributor.h accept/listen_error.h accept/listener.h
           accept/placement.h accept/service_thread.h
           client/client_connection.h client/client_layers.h client/client_socket.h

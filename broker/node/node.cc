@@ -275,7 +275,7 @@ void Node::build_administration(config::Origins origins) {
   reload_ = std::make_unique<Reload>(
       config::LoadedConfig{config_, std::move(origins)}, files_, needs_.ticket_key,
       Reload::Needs{needs_.sources, needs_.clock, needs_.sink, log_, access_, *administration_,
-                    listeners_, *shards_, service_metrics_});
+                    listeners_, http_.get(), *shards_, service_metrics_});
   if (config_.tls.reload_check_seconds > 0 &&
       config::first_expiry_seconds(files_.certificates) != 0) {
     service_.every(std::chrono::seconds(config_.tls.reload_check_seconds),
@@ -377,6 +377,7 @@ void Node::build_http() {
   http_ = std::make_unique<net::HttpServer>(
       net::HttpServerSettings{.connections_max = config_.http.connections_max}, service_,
       open_pages_, service_metrics_);
+  http_->set_tls(files_.certificates.http);
 }
 
 void Node::build_control() {

@@ -19,7 +19,7 @@
 #include "broker/net/accept/distributor.h"
 #include "broker/net/accept/service_thread.h"
 #include "broker/net/authentication_pool.h"
-#include "broker/net/http_server.h"
+#include "broker/net/server/http_server.h"
 #include "broker/node/admin/current_logins.h"
 #include "broker/node/io_share.h"
 #include "broker/node/listeners.h"

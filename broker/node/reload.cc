@@ -207,6 +207,9 @@ void Reload::apply(const config::Config& wanted, const config::LoadedFiles& file
 
 void Reload::take(const config::Certificates& certificates) {
   needs_.listeners.set_tls(certificates.listeners);
+  if (needs_.http != nullptr) {
+    needs_.http->set_tls(certificates.http);
+  }
   if (certificates.cluster.judged != nullptr) {
     needs_.shards.renew(certificates.cluster.texts);
   }

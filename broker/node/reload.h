@@ -56,6 +56,7 @@ class Reload {
     LiveAccess& access;
     Administration& administration;
     Listeners& listeners;
+    net::HttpServer* http;  // It is null if http.bind is off.
     NodeShards& shards;
     MetricSheet& metrics;
   };

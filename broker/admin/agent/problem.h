@@ -1,6 +1,8 @@
 // A Problem says why a request of an operator has failed. It becomes a response of RFC 9457.
 #pragma once
 
+#include <algorithm>
+#include <array>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -23,9 +25,24 @@ inline constexpr ProblemKind kWrongMethod{405, "wrong_method", "The method is no
 inline constexpr ProblemKind kRefused{409, "refused", "The broker refuses this now"};
 inline constexpr ProblemKind kGone{410, "gone", "This has ended"};
 inline constexpr ProblemKind kNoLength{411, "no_length", "The body needs a Content-Length"};
+inline constexpr ProblemKind kFalseCondition{412, "false_condition", "The condition is false"};
 inline constexpr ProblemKind kTooLarge{413, "too_large", "The body is too large"};
+inline constexpr ProblemKind kUnknownEncoding{415, "unknown_encoding", "The encoding is not known"};
+inline constexpr ProblemKind kUnknownExpectation{417, "unknown_expectation", "Expect is not known"};
+inline constexpr ProblemKind kNotOffered{501, "not_offered", "This is not offered"};
 inline constexpr ProblemKind kUnavailable{503, "unavailable", "The answer cannot be had now"};
 inline constexpr ProblemKind kUnconfirmed{504, "unconfirmed", "The change may still take effect"};
+inline constexpr std::array kProblemKinds{kInvalid,    kUnauthenticated, kForbidden,
+                                          kNotFound,   kWrongMethod,     kRefused,
+                                          kGone,       kNoLength,        kFalseCondition,
+                                          kTooLarge,   kUnknownEncoding, kUnknownExpectation,
+                                          kNotOffered, kUnavailable,     kUnconfirmed};
+
+// A status that no kind has counts as kInvalid.
+[[nodiscard]] constexpr ProblemKind kind_with(unsigned status) {
+  const auto* found = std::ranges::find(kProblemKinds, status, &ProblemKind::status);
+  return found == kProblemKinds.end() ? kInvalid : *found;
+}
 
 struct Problem {
   ProblemKind kind = kInvalid;

@@ -5,10 +5,11 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/encoding/plain_text.h"
 #include "broker/admin/api/arguments.h"
 #include "broker/admin/api/call.h"
 #include "broker/admin/api/openapi.h"
+#include "broker/http/conditions.h"
+#include "broker/http/origins.h"
 #include "broker/http/parts.h"
 
 namespace godwit::admin {
@@ -20,19 +21,6 @@ constexpr Duration kWaitingTime = std::chrono::seconds(8);
 
 tl::unexpected<Problem> too_busy() {
   return problem(kUnavailable, "The node stops, or too many requests wait. Try again.");
-}
-
-// A browser on this machine sends requests for any site that it shows. Such a request has the site
-// in its Origin, or in its Host if the site has pointed its own name at a loopback address.
-bool is_from_this_machine(const Request& request) {
-  const std::string host = in_lower_case(request.field("Host"));
-  const std::string_view name =
-      std::string_view(host).substr(0, host.starts_with('[') ? host.find(']') + 1 : host.find(':'));
-  const bool is_loopback =
-      name == "localhost" || name == "[::1]" ||
-      (name.starts_with("127.") && name.find_first_not_of("0123456789.") == std::string_view::npos);
-  const std::string_view origin = request.field("Origin");
-  return is_loopback && (origin.empty() || origin == "http://" + host);
 }
 
 // Returns the arguments that are no secret and no payload.
@@ -54,14 +42,13 @@ std::string audited_arguments(const Route& route, Json arguments) {
 }  // namespace
 
 Api::Api(const Needs& needs) : needs_(needs) {
-  for (const std::string_view outcome :
-       {kDone, kInvalid.name, kUnauthenticated.name, kForbidden.name, kNotFound.name,
-        kWrongMethod.name, kRefused.name, kGone.name, kNoLength.name, kTooLarge.name,
-        kUnavailable.name, kUnconfirmed.name}) {
+  const auto add = [&](std::string_view outcome) {
     outcomes_[outcome] = &needs.metrics.add({MetricKind::kCounter, "godwit_admin_requests_total",
                                              "Requests to the administration, by their outcome.",
                                              "outcome", outcome});
-  }
+  };
+  add(kDone);
+  std::ranges::for_each(kProblemKinds, add, &ProblemKind::name);
 }
 
 Outcome<Operator> Api::authenticate(const Request& request, const http::Peer& peer) const {
@@ -69,7 +56,7 @@ Outcome<Operator> Api::authenticate(const Request& request, const http::Peer& pe
     return Operator{"(local)", Role::kAll};
   }
   if (is_open_) {
-    if (!is_from_this_machine(request)) {
+    if (!http::is_from_this_machine(request)) {
       return problem(kForbidden,
                      "Development mode serves only its own page, and only as localhost or by a "
                      "loopback address. For anything else, name tokens in http.tokens_file.");
@@ -126,6 +113,14 @@ Result<std::size_t, Response> Api::screen(const http::Head& head, const http::Pe
   if (!head.has_readable_body()) {
     return fail(count(problem(kNoLength, "The only Transfer-Encoding is `chunked`, in HTTP/1.1.")));
   }
+  if (const auto unmet = http::unmet_field(request)) {
+    return fail(refuse(*unmet));
+  }
+  if (admitted->route->method != "GET" && !request.field(http::kIdempotencyKey).empty()) {
+    return fail(count(problem(kNotOffered,
+                              "The administration would not notice a repeated Idempotency-Key. The "
+                              "HTTP door does, for a publish.")));
+  }
   // Only a publish needs a large body.
   constexpr std::size_t kSmallBodyBytesMax = std::size_t{256} << 10U;
   const std::size_t bytes_max =
@@ -138,8 +133,8 @@ Result<std::size_t, Response> Api::screen(const http::Head& head, const http::Pe
 }
 
 Response Api::refuse(const http::Refusal& refusal) {
-  return count(problem(refusal.status == kTooLarge.status ? kTooLarge : kInvalid,
-                       fmt::format("The request is refused: {}.", refusal.what)));
+  return count(
+      problem(kind_with(refusal.status), fmt::format("The request is refused: {}.", refusal.what)));
 }
 
 Response Api::refuse(const Request& request, const http::Peer& peer, const Problem& why) {

@@ -50,6 +50,10 @@ class ConfigChecker {
     for (std::size_t at = 0; at < config_.tls.certificates.size(); ++at) {
       check_certificate("tls.certificate", at, config_.tls.certificates[at]);
     }
+    if (const TlsCertificateConfig& files = config_.http.certificate;
+        !files.certificate_file.empty() || !files.key_file.empty()) {
+      check_certificate("http", 0, files);
+    }
     check_binds();
     check_tracing();
     check_queues();

@@ -83,6 +83,35 @@ std::string look_of(const std::string& file) {
                      look.st_mtim.tv_nsec);
 }
 
+// Returns null if there are problems. Files that could not be read are not validated.
+std::shared_ptr<const net::TlsContext> context_of(const net::TlsServerSettings& settings,
+                                                  std::size_t problems_before, Problems& problems) {
+  if (problems.size() != problems_before) {
+    return nullptr;
+  }
+  auto context = net::TlsContext::server(settings);
+  if (!context) {
+    add_problems(context.error(), problems);
+  }
+  return context.value_or(nullptr);
+}
+
+std::shared_ptr<const net::TlsContext> load_http(const Config& config,
+                                                 const net::TlsTicketKey& ticket_key,
+                                                 PemReader& reader, Problems& problems) {
+  if (config.http.certificate.certificate_file.empty()) {
+    return nullptr;
+  }
+  const std::size_t before = problems.size();
+  net::TlsServerSettings settings;
+  settings.certificate = reader.read(config.http.certificate);
+  settings.minimum_version =
+      config.profile == Profile::kHardened ? TlsVersion::k1_3 : TlsVersion::k1_2;
+  settings.ticket_key = config.tls.session_tickets ? std::optional(ticket_key) : std::nullopt;
+  settings.application_protocol = "http/1.1";
+  return context_of(settings, before, problems);
+}
+
 // Validates the cluster's files like those of a listener, because gRPC's errors say little.
 ClusterCertificate load_cluster_certificate(const ClusterConfig& config, PemReader& reader,
                                             Problems& problems) {
@@ -95,15 +124,11 @@ ClusterCertificate load_cluster_certificate(const ClusterConfig& config, PemRead
       .certificate_file = config.certificate_file, .key_file = config.key_file});
   settings.client_certificates = ClientCertificates::kRequired;
   settings.client_ca = reader.read(config.ca_file);
-  if (problems.size() != before) {
+  auto context = context_of(settings, before, problems);
+  if (context == nullptr) {
     return {};
   }
-  auto context = net::TlsContext::server(settings);
-  if (!context) {
-    add_problems(context.error(), problems);
-    return {};
-  }
-  return {.judged = std::move(*context),
+  return {.judged = std::move(context),
           .texts = {.cluster_ca = std::move(settings.client_ca.pem),
                     .certificate = net::chain_with_leaf_first(settings.certificate),
                     .key = std::move(settings.certificate.key.pem)}};
@@ -127,15 +152,7 @@ TlsContexts load_listeners(const Config& config, const net::TlsTicketKey& ticket
     if (config.tls.session_tickets) {
       settings.ticket_key = ticket_key;
     }
-    if (problems.size() != before) {
-      return;  // Files that could not be read are not validated.
-    }
-    auto context = net::TlsContext::server(settings);
-    if (context) {
-      contexts.back() = std::move(*context);
-    } else {
-      add_problems(context.error(), problems);
-    }
+    contexts.back() = context_of(settings, before, problems);
   });
   return contexts;
 }
@@ -148,6 +165,7 @@ Result<Certificates, Problems> load_certificates(const Config& config,
   Certificates certificates;
   PemReader reader(problems, certificates.warnings);
   certificates.listeners = load_listeners(config, ticket_key, reader, problems);
+  certificates.http = load_http(config, ticket_key, reader, problems);
   certificates.cluster = load_cluster_certificate(config.cluster, reader, problems);
   if (!problems.empty()) {
     return fail(std::move(problems));
@@ -170,6 +188,8 @@ std::string tls_files_stamp(const Config& config) {
       add(listener.tls.crl_file);
     }
   });
+  add(config.http.certificate.certificate_file);
+  add(config.http.certificate.key_file);
   if (!config.cluster.certificate_file.empty()) {
     add(config.cluster.certificate_file);
     add(config.cluster.key_file);
@@ -187,6 +207,7 @@ std::int64_t first_expiry_seconds(const Certificates& certificates) {
   };
   std::ranges::for_each(certificates.listeners, look);
   look(certificates.cluster.judged);
+  look(certificates.http);
   return first == INT64_MAX ? 0 : first;
 }
 

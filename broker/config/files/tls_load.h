@@ -26,7 +26,8 @@ struct ClusterCertificate {
 struct Certificates {
   TlsContexts listeners;
   ClusterCertificate cluster;
-  std::vector<std::string> warnings;  // Warnings about expired or not yet valid contents.
+  std::shared_ptr<const net::TlsContext> http;  // It is null if http.bind has no TLS.
+  std::vector<std::string> warnings;            // Warnings about expired or not yet valid contents.
 };
 
 // Reads and validates all TLS files. The error lists all problems of all files.

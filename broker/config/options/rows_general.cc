@@ -67,10 +67,30 @@ constexpr std::array kGeneralRows = {
         .flag = "--http-bind",
         .help =
             "Where the web page, `/metrics`, `/livez`, `/readyz`, `/version`, `/cluster` and the "
-            "administration are served, written as `listener.tcp.bind`; `off`: nowhere. There is "
-            "no TLS, and only the administration has a login: keep it off networks that you do not "
-            "trust.",
+            "administration are served, written as `listener.tcp.bind`; `off`: nowhere. Only the "
+            "administration has a login: keep it off networks that you do not trust.",
         .field = OPTION_FIELD(config.http.bind),
+    },
+    Option{
+        .name = "http.certificate_file",
+        .type = OptionType::kPath,
+        .help =
+            "A certificate and its chain, with which `http.bind` speaks TLS too. The web page and "
+            "the administration then need TLS. Probes and metrics are served with and without it.",
+        .field = OPTION_FIELD(config.http.certificate.certificate_file),
+    },
+    Option{
+        .name = "http.key_file",
+        .type = OptionType::kPath,
+        .help = "The private key of that certificate.",
+        .field = OPTION_FIELD(config.http.certificate.key_file),
+    },
+    Option{
+        .name = "http.key_password",
+        .type = OptionType::kText,
+        .secret = true,
+        .help = "The password of that key. Empty: it has none.",
+        .field = OPTION_FIELD(config.http.certificate.key_password),
     },
     Option{
         .name = "http.connections_max",
@@ -78,7 +98,7 @@ constexpr std::array kGeneralRows = {
         .min = 1,
         .max = 10'000,
         .help = "HTTP connections at the same time; one more closes the one that has waited "
-                "longest for its client.",
+                "longest for its client, of the host that has most.",
         .field = OPTION_FIELD(config.http.connections_max),
     },
     Option{

@@ -6,7 +6,7 @@
 
 #include "broker/admin/api/api.h"
 #include "broker/config/config.h"
-#include "broker/net/http_server.h"
+#include "broker/net/server/http_server.h"
 #include "broker/node/admin/node_host.h"
 
 namespace godwit::node {

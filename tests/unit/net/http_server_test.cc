@@ -1,4 +1,4 @@
-#include "broker/net/http_server.h"
+#include "broker/net/server/http_server.h"
 
 #include <gtest/gtest.h>
 

@@ -2,7 +2,7 @@
 // the administration.
 //
 // The header size, the number of connections, the idle time, and the time for a request and its
-// response are all limited. The server has no TLS.
+// response are all limited. No client can keep a probe out, or make it wait for long (ADR 0033).
 //
 // Owner: the application. It destroys the server after stopping the service thread and before
 // destroying that thread. Thread: the owner's for the constructor, listen and start, in this order;
@@ -14,6 +14,8 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "base/result.h"
 #include "base/telemetry/metrics.h"
@@ -21,14 +23,19 @@
 #include "broker/http/service.h"
 #include "broker/net/accept/listen_error.h"
 #include "broker/net/accept/service_thread.h"
+#include "broker/net/layers/tls/tls_context.h"
 
 namespace godwit::net {
 
 struct HttpServerSettings {
   std::size_t head_bytes_max = std::size_t{8} << 10U;
-  // A connection beyond this number takes the place of the one that has waited longest for its
-  // client, so that slow clients cannot keep the probes out.
+  // A connection beyond this number takes the place of one that waits for its client: the oldest of
+  // the host that has most. Three quarters of them may wait for the service.
   std::size_t connections_max = 100;
+  // The bodies of all requests may take this much. One that is no longer than a head always passes.
+  std::size_t bodies_bytes_max = std::size_t{32} << 20U;
+  // These paths are answered at once. All other requests take turns.
+  std::vector<std::string_view> probes = {"/livez", "/readyz"};
   // A connection may stay idle this long after the end of its last request.
   Duration idle_deadline = std::chrono::seconds(10);
   // A request may take this long from its first byte to its last, and so may the response.
@@ -53,6 +60,9 @@ class HttpServer {
   [[nodiscard]] Result<void> listen_locally(const std::string& path);
   // Leaves the targets that begin with `prefix` to `service`, which outlives the server.
   void delegate(std::string prefix, http::Service& service);
+  // With a context, a client may begin with TLS, and must for the service and for the path "/".
+  // Null turns TLS off. After `start`, only the service thread may call this.
+  void set_tls(std::shared_ptr<const TlsContext> tls);
   void start();
   // Closes all connections. This also happens when the service thread stops.
   void close();
