@@ -27,10 +27,14 @@ class Steering {
   [[nodiscard]] virtual bool raise_level() = 0;
 };
 
+// The id of a backup has 32 bits in the API, of which the first eight name its node.
+inline constexpr std::uint64_t kBackupIdsOfNode = std::uint64_t{1} << 24U;
+
 // The application implements this port too, and under the same rules.
 class Backups {
  public:
   virtual ~Backups() = default;
+  // Returns an id below kBackupIdsOfNode.
   [[nodiscard]] virtual Result<std::uint64_t> begin() = 0;
   // Returns no bytes if none are ready, and nothing after the last ones. `offset` says how many
   // bytes the caller has; without it, the last answer counts as received.

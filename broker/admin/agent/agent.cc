@@ -47,10 +47,10 @@ Outcome<std::string> Agent::dispatch(const Envelope& question) {
 }
 
 std::string Agent::answer(std::string_view question) {
-  auto body =
-      dispatch<LookQuestion, SteerQuestion, ConnectionsQuestion, BacklogsQuestion, TraceStart,
-               TraceRead, StatusQuestion, RecordQuestion, ConfigurationQuestion, ReloadQuestion,
-               LogLevelsQuestion>(parse_as<Envelope>(question).value_or(Envelope()));
+  auto body = dispatch<LookQuestion, SteerQuestion, ConnectionsQuestion, BacklogsQuestion,
+                       TraceStart, TraceRead, StatusQuestion, RecordQuestion, ConfigurationQuestion,
+                       ReloadQuestion, LogLevelsQuestion, ContinueQuestion>(
+      parse_as<Envelope>(question).value_or(Envelope()));
   return text_of(json_of(body ? Envelope{.body = *std::move(body)}
                               : Envelope{std::string(body.error().kind.name), body.error().detail,
                                          body.error().kind.status}));

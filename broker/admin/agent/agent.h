@@ -4,6 +4,7 @@
 // The application owns it. Each function says which thread may call it.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -27,6 +28,9 @@ class Agent {
  public:
   explicit Agent(Host& host) : host_(host), visits_(host), traces_(host), status_(host) {}
 
+  // The owner calls this before any question comes.
+  using Continuation = std::function<ContinueReply(const ContinueQuestion&)>;
+  void continue_by(Continuation continuation) { continuation_ = std::move(continuation); }
   // Takes the question of another node, and does not block. Thread: any.
   void take(std::string question, const Host::Reply& reply);
   // Returns the answer. Only threads that may block call it.
@@ -55,8 +59,12 @@ class Agent {
   [[nodiscard]] Outcome<ConfigurationReply> reply_to(const ConfigurationQuestion& question);
   [[nodiscard]] Outcome<ReloadFacts> reply_to(const ReloadQuestion& question);
   [[nodiscard]] Outcome<LogLevelsReply> reply_to(const LogLevelsQuestion& question);
+  [[nodiscard]] Outcome<ContinueReply> reply_to(const ContinueQuestion& question) {
+    return continuation_(question);
+  }
 
   Host& host_;
+  Continuation continuation_;
   Visits visits_;
   TraceLogs traces_;
   NodeStatus status_;

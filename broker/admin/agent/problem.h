@@ -47,6 +47,9 @@ inline constexpr std::array kProblemKinds{kInvalid,    kUnauthenticated, kForbid
 struct Problem {
   ProblemKind kind = kInvalid;
   std::string detail;  // Sentences that say what to do.
+  // This node has begun the work. It gets the request, and the problem holds only if it is no
+  // member.
+  std::string begun_at = {};
 };
 
 template <class T>

@@ -210,6 +210,24 @@ struct TraceRead {
 };
 GODWIT_FIELDS(TraceRead, id, from, ends_it);
 
+// --- work that another node has begun ------------------------------------------------------------
+
+struct ContinueReply {
+  unsigned status = 0;  // Any other than 200 is a problem, whose detail is the body.
+  std::string content_type;
+  std::string body_base64;
+};
+GODWIT_FIELDS(ContinueReply, status, content_type, body_base64);
+
+// This is a request whose token and role the asking node has checked.
+struct ContinueQuestion {
+  using Reply = ContinueReply;
+  std::string method;
+  std::string target;
+  std::string body;
+};
+GODWIT_FIELDS(ContinueQuestion, method, target, body);
+
 // --- the node ------------------------------------------------------------------------------------
 
 struct AlarmFacts {

@@ -7,6 +7,7 @@
 
 #include "broker/admin/api/arguments.h"
 #include "broker/admin/api/call.h"
+#include "broker/admin/api/continuation.h"
 #include "broker/admin/api/openapi.h"
 #include "broker/http/conditions.h"
 #include "broker/http/origins.h"
@@ -47,6 +48,7 @@ Api::Api(const Needs& needs) : needs_(needs) {
                                              "Requests to the administration, by their outcome.",
                                              "outcome", outcome});
   };
+  needs.agent.continue_by(std::bind_front(continue_here, std::ref(needs.agent)));
   add(kDone);
   std::ranges::for_each(kProblemKinds, add, &ProblemKind::name);
 }
@@ -178,8 +180,7 @@ Response Api::run(const Admitted& admitted, const Request& request, const http::
     return count(fail(arguments.error()));
   }
   Call call(needs_.agent, admitted.who, *arguments);
-  const Outcome<void> may_begin = call.catch_up(route);
-  Outcome<Response> outcome = may_begin ? route.handler->respond(call) : fail(may_begin.error());
+  Outcome<Response> outcome = respond_anywhere(call, route, request);
   if (route.is_audited) {
     needs_.audit.info("admin_act", {{"who", admitted.who.name},
                                     {"peer", peer.name},

@@ -9,8 +9,6 @@
 namespace godwit::admin {
 namespace {
 
-// Another node has this long for its answer. It is a little more than a visit there may take.
-constexpr Duration kAnswerTime = std::chrono::seconds(3);
 // A request waits this long for its node to catch up, which leaves time for an election.
 constexpr Duration kCatchUpTime = std::chrono::seconds(3);
 
@@ -24,7 +22,8 @@ std::string with_letters_swapped(std::string text, std::string_view from, std::s
 
 }  // namespace
 
-Gathered<std::string> Call::exchange(const Envelope& question, const std::string& only) const {
+Gathered<std::string> Call::exchange(const Envelope& question, const std::string& only,
+                                     Duration time) const {
   using Answer = std::optional<std::string>;
   const std::string text = text_of(json_of(question));
   std::vector<Member> members = host().members();
@@ -38,7 +37,7 @@ Gathered<std::string> Call::exchange(const Envelope& question, const std::string
                   [promise](Answer answer) { promise->set_value(std::move(answer)); });
     }
   }
-  const auto deadline = std::chrono::steady_clock::now() + kAnswerTime;
+  const auto deadline = std::chrono::steady_clock::now() + time;
   const Answer own =
       std::ranges::any_of(members, &Member::is_self) ? agent_.answer(text) : Answer();
   Gathered<std::string> all;

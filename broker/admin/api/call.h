@@ -18,6 +18,9 @@ namespace godwit::admin {
 // A change that a majority has not confirmed after this time is reported as unconfirmed.
 inline constexpr Duration kChangeTime = std::chrono::seconds(8);
 
+// Another node has this long for its answer. It is a little more than a visit there may take.
+inline constexpr Duration kAnswerTime = std::chrono::seconds(3);
+
 // This node's part is not in the answer.
 struct Missing {
   std::string node;
@@ -79,9 +82,10 @@ class Call {
   // Asks all nodes at once, or only the node of this name.
   template <class Question>
   [[nodiscard]] Gathered<typename Question::Reply> ask(const Question& question,
-                                                       const std::string& only = {}) const {
+                                                       const std::string& only = {},
+                                                       Duration time = kAnswerTime) const {
     const Gathered<std::string> texts =
-        exchange({std::string(Fields<Question>::kName), text_of(json_of(question))}, only);
+        exchange({std::string(Fields<Question>::kName), text_of(json_of(question))}, only, time);
     Gathered<typename Question::Reply> all{{}, texts.missing, texts.is_gone};
     for (const auto& [node, answer] : texts.replies) {
       if (auto reply = parse_as<typename Question::Reply>(answer)) {
@@ -110,8 +114,8 @@ class Call {
 
  private:
   [[nodiscard]] bool is_ready() const;
-  [[nodiscard]] Gathered<std::string> exchange(const Envelope& question,
-                                               const std::string& only) const;
+  [[nodiscard]] Gathered<std::string> exchange(const Envelope& question, const std::string& only,
+                                               Duration time) const;
   [[nodiscard]] static tl::unexpected<Problem> bad_cursor();
 
   Agent& agent_;

@@ -45,6 +45,9 @@ struct Route {
   bool is_audited = method != "GET";
   // The handler judges by what this node has stored, so the node catches up first (Call::catch_up).
   bool reads_replicas = true;
+  // Another node may pass the request here (continuation.h). The handler then must not ask the
+  // nodes.
+  bool is_continued = false;
 
   enum class Place : std::uint8_t { kPath, kQuery, kBody };
   [[nodiscard]] Place place_of(const Parameter& parameter) const;

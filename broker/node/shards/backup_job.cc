@@ -25,8 +25,7 @@ constexpr int kBackupViewsMax = 10;
 // Beside a busy thread of the node, the backup gets a quarter of a processor. At the lowest
 // priority it would get a seventieth.
 constexpr int kBackupNiceness = 5;
-// The API takes ids of 32 bits.
-constexpr std::uint64_t kFirstBackupIdMax = std::uint64_t{1} << 30U;
+constexpr std::uint64_t kFirstBackupIdMax = admin::kBackupIdsOfNode / 2;
 
 tl::unexpected<Error> given_up() {
   return fail(
@@ -34,10 +33,8 @@ tl::unexpected<Error> given_up() {
             "to its end"});
 }
 
-tl::unexpected<Error> begun_elsewhere() {
-  return fail(Error{
-      "this node has not begun that backup: the request has reached another node, or the node has "
-      "restarted. All requests of a backup must go to one node, not through a load balancer"});
+tl::unexpected<Error> not_begun() {
+  return fail(Error{"the node has restarted since that backup began, or has never begun it"});
 }
 
 }  // namespace
@@ -86,7 +83,7 @@ Result<std::uint64_t> BackupJob::begin() {
 Result<std::optional<std::string>> BackupJob::next(std::uint64_t id,
                                                    std::optional<std::uint64_t> offset) {
   if (!order_ || order_->id != id) {
-    return has_begun(id) ? given_up() : begun_elsewhere();
+    return has_begun(id) ? given_up() : not_begun();
   }
   if (!window_.confirm(offset.value_or(window_.sent()))) {
     return fail(Error{fmt::format("the backup can go on only at an offset from {} to {}",
@@ -112,7 +109,7 @@ Result<void> BackupJob::cancel(std::uint64_t id) {
   if (order_ && order_->id == id) {
     end("the command could not fetch or write it");
   }
-  return has_begun(id) ? Result<void>() : begun_elsewhere();
+  return has_begun(id) ? Result<void>() : not_begun();
 }
 
 void BackupJob::look() {

@@ -84,7 +84,8 @@ Outcome<Page<Item>> scan_page(const Call& call, Scan scan, const Add& add) {
     return fail(cursor.error());
   }
   if (!cursor->node.empty() && cursor->node != call.own_name()) {
-    return problem(kGone, "Only node " + cursor->node + " can continue this list.");
+    return fail(Problem{kGone, "The node that has begun this list is no member. Begin again.",
+                        cursor->node});
   }
   Page<Item> page;
   PageRoom room(call.number("limit"));
@@ -285,7 +286,8 @@ std::vector<Route> routes_that_list_clients() {
                       kCursorParameter},
        .columns = "client_id user node absent_seconds expires_in_seconds subscriptions "
                   "queue.messages queue.bytes",
-       .handler = &kHandler<list_sessions>},
+       .handler = &kHandler<list_sessions>,
+       .is_continued = true},
       {.method = "GET",
        .path = "queues",
        .command = "queues list",
@@ -315,7 +317,8 @@ std::vector<Route> list_routes() {
                                 kLimitParameter,
                                 kCursorParameter},
                  .columns = "client_id connected filter qos",
-                 .handler = &kHandler<list_subscribers>});
+                 .handler = &kHandler<list_subscribers>,
+                 .is_continued = true});
   all.push_back({.method = "GET",
                  .path = "groups",
                  .command = "groups list",
@@ -331,7 +334,8 @@ std::vector<Route> list_routes() {
                                 kLimitParameter,
                                 kCursorParameter},
                  .columns = "client_id connected qos",
-                 .handler = &kHandler<list_members>});
+                 .handler = &kHandler<list_members>,
+                 .is_continued = true});
   return all;
 }
 

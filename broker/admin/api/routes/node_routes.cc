@@ -174,17 +174,43 @@ Outcome<Done> rebalance_clients(const Call& call) {
   });
 }
 
+std::uint64_t first_backup_id_of(const Member& member) {
+  return member.id.value() % 256 * kBackupIdsOfNode;
+}
+
+// Returns the id by which this node knows the backup of the call.
+Outcome<std::uint64_t> own_backup(const Call& call) {
+  const std::uint64_t id = call.long_number("id");
+  Problem elsewhere{kRefused, "no member of the cluster has begun that backup"};
+  for (const Member& member : call.host().members()) {
+    if (id - first_backup_id_of(member) >= kBackupIdsOfNode) {
+      continue;
+    }
+    if (member.is_self) {
+      return id % kBackupIdsOfNode;
+    }
+    elsewhere.begun_at = member.name;
+  }
+  return fail(std::move(elsewhere));
+}
+
 Outcome<BackupBegun> begin_backup(const Call& call) {
-  return use_port(call, &Host::backups, kNoStore, [](Backups& port) -> Result<BackupBegun> {
+  const std::vector<Member> members = call.host().members();
+  const std::uint64_t first = first_backup_id_of(*std::ranges::find_if(members, &Member::is_self));
+  return use_port(call, &Host::backups, kNoStore, [&](Backups& port) -> Result<BackupBegun> {
     const auto id = port.begin();
-    return id ? Result<BackupBegun>(BackupBegun{*id}) : fail(id.error());
+    return id ? Result<BackupBegun>(BackupBegun{first + *id}) : fail(id.error());
   });
 }
 
 Outcome<Response> continue_backup(const Call& call) {
+  const auto id = own_backup(call);
+  if (!id) {
+    return fail(id.error());
+  }
   const auto offset = call.has("offset") ? std::optional(call.long_number("offset")) : std::nullopt;
   auto bytes = use_port(call, &Host::backups, kNoStore,
-                        [&](Backups& port) { return port.next(call.long_number("id"), offset); });
+                        [&](Backups& port) { return port.next(*id, offset); });
   if (!bytes || !*bytes) {
     return bytes ? problem(kGone, "The backup is whole.") : fail(bytes.error());
   }
@@ -192,8 +218,12 @@ Outcome<Response> continue_backup(const Call& call) {
 }
 
 Outcome<Done> cancel_backup(const Call& call) {
+  const auto id = own_backup(call);
+  if (!id) {
+    return fail(id.error());
+  }
   return use_port(call, &Host::backups, kNoStore, [&](Backups& port) -> Result<Done> {
-    const auto ended = port.cancel(call.long_number("id"));
+    const auto ended = port.cancel(*id);
     return ended ? Result<Done>(Done{"The backup has ended."}) : fail(ended.error());
   });
 }
@@ -302,7 +332,7 @@ std::vector<Route> long_work_routes() {
       {.method = "POST",
        .path = "backups",
        .role = Role::kAll,
-       .summary = "Begin a backup at this node",
+       .summary = "Begin a backup, which any node continues",
        .handler = &kHandler<begin_backup>},
       {.method = "POST",
        .path = "backups/{id}/next",
@@ -315,13 +345,15 @@ std::vector<Route> long_work_routes() {
              .help = "The bytes received so far; what is missing of the last answer comes again",
              .max = kOffsetMax}},
        .handler = &kHandler<continue_backup>,
-       .is_audited = false},
+       .is_audited = false,
+       .is_continued = true},
       {.method = "DELETE",
        .path = "backups/{id}",
        .role = Role::kAll,
        .summary = "Give up a backup",
        .parameters = {kId},
-       .handler = &kHandler<cancel_backup>},
+       .handler = &kHandler<cancel_backup>,
+       .is_continued = true},
   };
 }
 

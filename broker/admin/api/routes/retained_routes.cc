@@ -13,8 +13,9 @@ struct RetainedCursor {
   std::uint16_t fronts = 0;
   std::uint16_t front = 0;
   std::string after;
+  std::string node = {};  // Any node with as many fronts can continue.
 };
-GODWIT_FIELDS(RetainedCursor, fronts, front, after);
+GODWIT_FIELDS(RetainedCursor, fronts, front, after, node);
 
 struct RetainedMessage : session::MessageFacts {
   std::vector<Missing> missing;
@@ -82,9 +83,10 @@ Outcome<RetainedCursor> retained_cursor_of(const Call& call) {
   const std::uint16_t fronts = call.host().shape().front_count;
   auto at = call.cursor_as<RetainedCursor>();
   if (at && at->fronts != 0 && at->fronts != fronts) {
-    return problem(kGone, "The cursor is from a node with other io_threads. Begin again.");
+    return fail(Problem{kGone, "The cursor is from a node with other io_threads. Begin again.",
+                        at->node != call.own_name() ? at->node : ""});
   }
-  return at ? RetainedCursor{fronts, at->front, at->after} : at;
+  return at ? RetainedCursor{fronts, at->front, at->after, call.own_name()} : at;
 }
 
 std::optional<std::string> next_of(const RetainedCursor& at) {
@@ -232,7 +234,8 @@ std::vector<Route> retained_routes() {
                       kLimitParameter,
                       kCursorParameter},
        .columns = "topic qos payload_bytes expires_in_seconds encoding payload",
-       .handler = &kHandler<list_retained>},
+       .handler = &kHandler<list_retained>,
+       .is_continued = true},
       {.method = "GET",
        .path = "retained/tree",
        .summary = "List the levels directly below a topic that lead to retained messages",
@@ -259,7 +262,8 @@ std::vector<Route> retained_routes() {
        .parameters = {{"filter", kFilter, "A topic, or a filter for many", true},
                       {"everything", kFlag, "Agree to a filter such as #"},
                       kCursorParameter},
-       .handler = &kHandler<delete_retained>},
+       .handler = &kHandler<delete_retained>,
+       .is_continued = true},
   };
 }
 

@@ -1,0 +1,15 @@
+// A load balancer sends each request to another node, but only the node that has begun a list or a
+// backup can continue it. These functions pass the request there. They block.
+#pragma once
+
+#include "broker/admin/api/call.h"
+
+namespace godwit::admin {
+
+// Runs the handler of a route, here or at the node that its problem names.
+[[nodiscard]] Outcome<Response> respond_anywhere(Call& call, const Route& route,
+                                                 const Request& request);
+// Runs the request of another node, and never passes it on.
+[[nodiscard]] ContinueReply continue_here(Agent& agent, const ContinueQuestion& question);
+
+}  // namespace godwit::admin
