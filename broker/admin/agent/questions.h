@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <type_traits>
 #include <vector>
 
 #include "broker/admin/agent/host.h"
@@ -14,8 +15,19 @@
 
 namespace godwit::admin {
 
-GODWIT_FIELDS(session::MessageFacts, topic, qos, retain, payload_bytes, payload, encoding,
-              truncated, expires_in_seconds);
+template <>
+struct Fields<session::MessageFacts> {
+  static constexpr std::string_view kName = "MessageFacts";
+  template <class Self, class Visit>
+  static void each(Self& self, const Visit& visit) {
+    GODWIT_SCAN_16(GODWIT_FIELD(topic, qos, retain, payload_bytes, payload, encoding, truncated,
+                                expires_in_seconds, ))
+    if constexpr (std::is_const_v<Self>) {  // This is the spelling of the HTTP door.
+      visit("payload_base64",
+            self.encoding == "base64" ? std::optional(self.payload) : std::nullopt);
+    }
+  }
+};
 GODWIT_FIELDS(session::SubscriptionFacts, filter, qos, no_local, retain_as_published, identifier);
 GODWIT_FIELDS(session::QueueFacts, messages, bytes, messages_max, bytes_max, in_flight,
               in_flight_max, sends_at_once, dropped);

@@ -35,8 +35,8 @@ Json typed_argument(const Parameter& parameter, const std::string& text) {
   if (parameter.type == Type::kNumber && error == std::errc() && end == text.data() + text.size()) {
     return number;
   }
-  if (parameter.type == Type::kFlag && (text == "true" || text == "false")) {
-    return text == "true";
+  if (const auto flag = http::flag_in(text); flag && parameter.type == Type::kFlag) {
+    return *flag;
   }
   return text;
 }
@@ -75,7 +75,11 @@ std::optional<std::string> fault_of_text(const Parameter& parameter, Json& value
 
 std::optional<std::string> fault_of(const Parameter& parameter, Json& value) {
   if (parameter.type == Type::kFlag) {
-    return value.is_boolean() ? std::nullopt : std::optional("must be true or false");
+    if (value.is_string() || value.is_number()) {
+      value =
+          typed_argument(parameter, value.is_string() ? value.get<std::string>() : text_of(value));
+    }
+    return value.is_boolean() ? std::nullopt : std::optional("must be true or false, or 1 or 0");
   }
   if (parameter.type != Type::kNumber) {
     return value.is_string() ? fault_of_text(parameter, value) : "must be a text";
@@ -106,15 +110,15 @@ Outcome<const Parameter*> parameter_in(const Route& route, Route::Place place,
                   names.empty() ? "nothing" : fmt::to_string(fmt::join(names, ", "))));
 }
 
-Outcome<void> read_escaped(const Route& route, Route::Place place, std::string_view name,
-                           std::string_view escaped, Json& all) {
+// `place` is where the route has the parameter, and `is_in_query` where the request has it.
+Outcome<void> read_escaped(const Route& route, Route::Place place, bool is_in_query,
+                           std::string_view name, std::string_view escaped, Json& all) {
   const auto parameter = parameter_in(route, place, name);
   if (!parameter) {
     return fail(parameter.error());
   }
-  const auto text = place == Route::Place::kQuery
-                        ? http::query_decoded(escaped, (*parameter)->type == Type::kFilter)
-                        : percent_decoded(escaped);
+  const auto text = is_in_query ? http::query_decoded(escaped, (*parameter)->type == Type::kFilter)
+                                : percent_decoded(escaped);
   if (!text || all.contains(name)) {
     return problem(kInvalid, fmt::format("`{}` comes twice, or has a % without two digits.", name));
   }
@@ -125,15 +129,23 @@ Outcome<void> read_escaped(const Route& route, Route::Place place, std::string_v
 Outcome<void> read_target(const Route& route, std::string_view target, Json& all) {
   const std::vector<std::string_view> given = segments_of(target);
   const std::vector<std::string_view> wanted = split(route.path, '/');
+  http::Query query = http::query_in(target);
   Outcome<void> read;
   for (std::size_t index = 0; index < wanted.size() && read; ++index) {
-    if (wanted[index].starts_with('{')) {
-      read = read_escaped(route, Route::Place::kPath,
-                          wanted[index].substr(1, wanted[index].size() - 2), given[index], all);
+    if (!wanted[index].starts_with('{')) {
+      continue;
+    }
+    const std::string_view name = wanted[index].substr(1, wanted[index].size() - 2);
+    const auto pair = std::ranges::find(query, name, &http::Query::value_type::first);
+    const bool is_in_query = given[index] == http::kInQuery && pair != query.end();
+    read = read_escaped(route, Route::Place::kPath, is_in_query, name,
+                        is_in_query ? pair->second : given[index], all);
+    if (is_in_query) {
+      query.erase(pair);
     }
   }
-  for (const auto& [name, escaped] : http::query_in(target)) {
-    read = read ? read_escaped(route, Route::Place::kQuery, name, escaped, all) : read;
+  for (const auto& [name, escaped] : query) {
+    read = read ? read_escaped(route, Route::Place::kQuery, true, name, escaped, all) : read;
   }
   return read;
 }

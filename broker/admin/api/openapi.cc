@@ -1,5 +1,7 @@
 #include "broker/admin/api/openapi.h"
 
+#include <algorithm>
+
 #include "base/encoding/plain_text.h"
 #include "base/encoding/split.h"
 #include "broker/admin/api/call.h"
@@ -11,8 +13,11 @@ struct ProblemFacts {
   std::string title;
   unsigned status = 0;
   std::string detail;
+  // These two are the form of the HTTP door.
+  std::string error;
+  std::string message;
 };
-GODWIT_FIELDS(ProblemFacts, type, title, status, detail);
+GODWIT_FIELDS(ProblemFacts, type, title, status, detail, error, message);
 
 namespace {
 
@@ -70,6 +75,10 @@ void describe_parameters(const Route& route, Json& operation) {
     one["in"] = place == Route::Place::kPath ? "path" : "query";
     one["required"] = parameter.is_required;
     one["schema"] = parameter_schema(parameter);
+    if (place == Route::Place::kPath) {
+      one["description"] =
+          "A proxy may change a path. With `-` here, the query has the value under this name.";
+    }
   }
   if (body.contains("properties")) {
     body["additionalProperties"] = false;
@@ -78,8 +87,20 @@ void describe_parameters(const Route& route, Json& operation) {
   }
 }
 
+// "DELETE sessions/{client_id}/queue" becomes "delete_sessions_by_client_id_queue".
+std::string operation_id_of(const Route& route) {
+  std::string id = in_lower_case(route.method);
+  for (const std::string_view segment : split(route.path, '/')) {
+    id += segment.starts_with('{') ? "_by_" : "_";
+    id += segment.starts_with('{') ? segment.substr(1, segment.size() - 2) : segment;
+  }
+  std::ranges::replace(id, '-', '_');
+  return id;
+}
+
 Json describe_route(const Route& route, Json& schemas) {
   Json operation = Json::object();
+  operation["operationId"] = operation_id_of(route);
   operation["summary"] = route.summary;
   operation["x-role"] = name_of(route.role);
   if (!route.command.empty()) {
@@ -121,6 +142,7 @@ const std::string& openapi_document() {
 std::string problem_document(const Problem& problem) {
   return text_of(json_of(ProblemFacts{"urn:godwit:problem:" + std::string(problem.kind.name),
                                       std::string(problem.kind.title), problem.kind.status,
+                                      problem.detail, std::string(problem.kind.name),
                                       problem.detail})) +
          '\n';
 }

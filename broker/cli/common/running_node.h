@@ -23,6 +23,7 @@ class RunningNode {
                                                           const std::string& directory,
                                                           const RemoteNode& remote);
 
+  [[nodiscard]] bool is_local() const { return is_local_; }
   // Returns the body of a response with the status 200.
   [[nodiscard]] Result<std::string, ApiFailure> fetch(http::Request request) const;
   // Asks again a few times if the answer is lost or cut off. The request must be safe to repeat.

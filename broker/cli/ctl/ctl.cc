@@ -16,6 +16,7 @@
 #include "broker/cli/common/table_text.h"
 #include "broker/cli/ctl/live_views.h"
 #include "broker/config/print/report.h"
+#include "broker/http/parts.h"
 #include "broker/mqtt/text/utf8.h"
 
 namespace godwit::cli {
@@ -61,6 +62,14 @@ Result<void> complete_arguments(const CtlCommand& command, Arguments& arguments)
   return {};
 }
 
+// A proxy may decode a path, and then take a character of it for a separator.
+bool survives_in_path(std::string_view text) {
+  return !text.empty() && text != "." && text != ".." && std::ranges::all_of(text, [](char letter) {
+    return letter > ' ' && letter <= '~' &&
+           std::string_view("/\\%?#;").find(letter) == std::string_view::npos;
+  });
+}
+
 // The node checks the values.
 Result<admin::Json, ApiFailure> send_route(const RunningNode& node, const admin::Route& route,
                                            const Arguments& arguments) {
@@ -76,10 +85,17 @@ Result<admin::Json, ApiFailure> send_route(const RunningNode& node, const admin:
     }
     const auto& [name, text] = *given;
     const admin::Route::Place place = route.place_of(parameter);
+    const std::string pair = place == admin::Route::Place::kBody
+                                 ? ""
+                                 : (query.empty() ? '?' : '&') + name + '=' + percent_encoded(text);
     if (place == admin::Route::Place::kPath) {
-      path.replace(path.find('{' + name + '}'), name.size() + 2, percent_encoded(text));
+      // A node of 0.2.0 knows only the path, so that is used wherever it is safe.
+      const bool fits = node.is_local() || survives_in_path(text);
+      path.replace(path.find('{' + name + '}'), name.size() + 2,
+                   fits ? percent_encoded(text) : http::kInQuery);
+      query += fits ? "" : pair;
     } else if (place == admin::Route::Place::kQuery && text.size() <= kQueryTextBytesMax) {
-      query += (query.empty() ? '?' : '&') + name + '=' + percent_encoded(text);
+      query += pair;
     } else if (parameter.type == kFlag) {
       body[name] = text == "true";
     } else if (const auto number = whole_number_in(text); number && parameter.type == kNumber) {

@@ -116,6 +116,9 @@ class CtlSubcommand final : public Subcommand {
     const bool has_pages =
         std::ranges::count(route.parameters, "cursor", &admin::Parameter::name) > 0;
     for (const admin::Parameter& parameter : route.parameters) {
+      if (parameter.name == "payload_base64") {
+        continue;  // The command has --encoding for that.
+      }
       if (parameter.is_private) {
         leaf.add_flag("--stdin", command_.from_standard_input,
                       "Read the " + std::string(parameter.name) + " from standard input");

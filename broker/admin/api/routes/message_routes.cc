@@ -16,10 +16,14 @@ std::optional<std::uint32_t> expiry_of(const Call& call) {
 Outcome<Done> publish_one(const Call& call) {
   Publication one{call.text("topic"), call.text("payload"),
                   static_cast<mqtt::Qos>(call.number("qos")), call.flag("retain"), expiry_of(call)};
-  if (call.text("encoding") == "base64") {
-    const auto bytes = from_base64(one.payload);
+  const bool has_base64 = call.has("payload_base64");
+  if (has_base64 && (call.has("payload") || call.text("encoding") == "text")) {
+    return problem(kInvalid, "Give `payload_base64` or `payload`, not both.");
+  }
+  if (has_base64 || call.text("encoding") == "base64") {
+    const auto bytes = from_base64(has_base64 ? call.text("payload_base64") : one.payload);
     if (!bytes) {
-      return problem(kInvalid, "`payload` must be Base64 with padding.");
+      return problem(kInvalid, "The payload must be Base64 with padding.");
     }
     one.payload = as_text(*bytes);
   }
@@ -117,6 +121,9 @@ std::vector<Route> message_routes() {
                  .summary = "Publish a message, whatever the rules say",
                  .parameters = {kTopicParameter,
                                 {.name = "payload", .help = "The payload", .is_private = true},
+                                {.name = "payload_base64",
+                                 .help = "The payload in Base64, instead of `payload`",
+                                 .is_private = true},
                                 {.name = "encoding",
                                  .type = Kind::kChoice,
                                  .help = "How the payload is written; else as text",

@@ -20,8 +20,15 @@ GODWIT_FIELDS(RetainedCursor, fronts, front, after, node);
 struct RetainedMessage : session::MessageFacts {
   std::vector<Missing> missing;
 };
-GODWIT_FIELDS(RetainedMessage, topic, qos, retain, payload_bytes, payload, encoding, truncated,
-              expires_in_seconds, missing);
+template <>
+struct Fields<RetainedMessage> {
+  static constexpr std::string_view kName = "RetainedMessage";
+  template <class Self, class Visit>
+  static void each(Self& self, const Visit& visit) {
+    Fields<session::MessageFacts>::each(self, visit);
+    GODWIT_FIELD(missing)
+  }
+};
 
 struct TreeLevel {
   std::string level;

@@ -54,6 +54,7 @@ async function api(method, path, values) {
   const response = await fetch(`api/v1/${has_body ? path : with_query(path, values)}`, {
     method,
     headers: {
+      'X-Requested-With': 'godwit', // This shows the origin, if a proxy has changed Host.
       ...(account.token && {Authorization: `Bearer ${account.token}`}),
       ...(has_body && {'Content-Type': 'application/json'}),
     },
@@ -73,15 +74,14 @@ async function api(method, path, values) {
 }
 
 /**
- * Returns a client id as a segment of a path.
- * @param {string} client_id
+ * Returns the path of a route about a client. A browser or a proxy may change an id in a path, so that
+ * the request would be about another client. Such an id goes into the query.
+ * @type {(before: string, client_id: string, after?: string) => string}
  */
-function segment(client_id) {
-  // A browser resolves these even if they are escaped, so the request would go to another route.
-  if (client_id === '.' || client_id === '..') {
-    throw new Problem('A browser cannot ask for this client id. Use godwit ctl.');
-  }
-  return encodeURIComponent(client_id);
+function about(before, client_id, after = '') {
+  const escaped = encodeURIComponent(client_id);
+  const survives = /^[\w.:@-]+$/.test(client_id) && client_id !== '.' && client_id !== '..';
+  return survives ? `${before}/${escaped}${after}` : `${before}/-${after}?client_id=${escaped}`;
 }
 
 /** @param {number} time_ms */

@@ -58,7 +58,7 @@ const in_words = (name) => name.charAt(0).toUpperCase() + name.slice(1).replaceA
 function with_query(/** @type {string} */ path, /** @type {Arguments} */ query = {}) {
   const pairs = Object.entries(query).flatMap(([name, value]) =>
     value === null || value === undefined ? [] : `${name}=${encodeURIComponent(value)}`);
-  return pairs.length ? `${path}?${pairs.join('&')}` : path;
+  return pairs.length ? `${path}${path.includes('?') ? '&' : '?'}${pairs.join('&')}` : path;
 }
 
 /** Keeps the state of a view in its address, without a step in the history. */

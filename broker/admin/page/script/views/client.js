@@ -59,15 +59,15 @@ const client_acts = (id, client) => [
   el('a', {class: 'button', href: with_query('#/trace', {client_id: id})}, 'Trace'),
   client?.connection && guarded_button('Disconnect',
     [code(id), ' loses its connection, and its will is published. It may come back.'],
-    () => api('POST', `clients/${segment(id)}/disconnect`)),
+    () => api('POST', about('clients', id, '/disconnect'))),
   client?.session && [
     guarded_button('Clear queue',
       ['The messages that wait for ', code(id), ' are dropped, also acknowledged ones. Those in ',
         'flight stay.'],
-      () => api('DELETE', `sessions/${segment(id)}/queue`)),
+      () => api('DELETE', about('sessions', id, '/queue'))),
     guarded_button('End session',
       [code(id), ' loses its connection, its subscriptions and its queue.'],
-      () => api('DELETE', `sessions/${segment(id)}`)),
+      () => api('DELETE', about('sessions', id))),
   ],
 ];
 
@@ -88,7 +88,7 @@ const subscription_columns = (id) => [
   {title: 'QoS', class: 'tiny', cell: (one) => one.qos},
   {title: 'Act', class: 'number', cell: ({filter}) => guarded_button('Remove',
     [code(id), ' loses its subscription to ', code(filter), ', and is not told.'],
-    () => api('DELETE', `sessions/${segment(id)}/subscriptions`, {filter}))},
+    () => api('DELETE', about('sessions', id, '/subscriptions'), {filter}))},
 ];
 
 /**
@@ -114,19 +114,19 @@ function client_view({id, signal}) {
   let subscribed;
   poll(signal, kClientPauseMs, async () => {
     /** @type {Api.Client | null} */
-    const client = await api('GET', `clients/${segment(id)}`, {payload_bytes: 1024})
+    const client = await api('GET', about('clients', id), {payload_bytes: 1024})
       .catch(null_if_unknown);
     patch(acts, client_acts(id, client));
     patch(cards, client ? client_cards(client) : card('Unknown', note('No node knows this id.')));
     patch(remarks, missing_notes(client?.missing ?? []), role_note('change a client'));
     lists.hidden = !client?.session;
     if (client?.session && client.session.subscriptions !== subscribed) {
-      subscriptions.load((page) => api('GET', `sessions/${segment(id)}/subscriptions`, page),
+      subscriptions.load((page) => api('GET', about('sessions', id, '/subscriptions'), page),
         'It subscribes to nothing.');
     }
     subscribed = client?.session?.subscriptions;
     if (!client?.session) return;
-    const queued = await api('GET', `sessions/${segment(id)}/queue`,
+    const queued = await api('GET', about('sessions', id, '/queue'),
       {messages: kQueuedShown, payload_bytes: 256}).catch(null_if_unknown);
     queue.show(queued?.items ?? [], 'No message waits.');
   });
