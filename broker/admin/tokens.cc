@@ -18,11 +18,12 @@ std::string_view take_token_part(std::string_view& line) {
 }  // namespace
 
 std::optional<Role> role_named(std::string_view name) {
-  const auto* found = std::ranges::find(kRoleNames, name);
-  if (found == kRoleNames.end()) {
-    return std::nullopt;
+  for (std::size_t role = 0; role < kRoleNames.size(); ++role) {
+    if (name == kRoleNames.at(role) || name == kUsualRoleNames.at(role)) {
+      return static_cast<Role>(role);
+    }
   }
-  return static_cast<Role>(found - kRoleNames.begin());
+  return std::nullopt;
 }
 
 bool Tokens::is_name(std::string_view name) {
@@ -51,7 +52,7 @@ Result<Tokens, std::vector<Error>> Tokens::parse(std::string_view text,
         hash.find_first_not_of("0123456789abcdef") != std::string::npos) {
       fault = "this is no line of `godwit token`, which writes NAME:ROLE:HASH";
     } else if (!role) {
-      fault = "the role must be look, steer or all";
+      fault = "the role must be look, steer or all, or viewer, operator or admin";
     } else if (!names.insert(name).second ||
                !tokens.by_hash_.emplace(hash, Operator{std::string(name), *role}).second) {
       fault = "an earlier line has the same name or the same token";

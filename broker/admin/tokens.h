@@ -20,6 +20,8 @@ namespace godwit::admin {
 // Each role may do what the earlier ones may.
 enum class Role : std::uint8_t { kLook, kSteer, kAll };
 inline constexpr std::array<std::string_view, 3> kRoleNames{"look", "steer", "all"};
+// These names are read too. Files and answers have the first ones, which every version knows.
+inline constexpr std::array<std::string_view, 3> kUsualRoleNames{"viewer", "operator", "admin"};
 
 [[nodiscard]] constexpr std::string_view name_of(Role role) {
   return kRoleNames.at(static_cast<std::size_t>(role));

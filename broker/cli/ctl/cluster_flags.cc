@@ -20,7 +20,8 @@ constexpr const char* kStatusFooter =
     "\n\nExit codes: 0 done, 1 the node did not answer or the output could not be written, 2 the "
     "command line is wrong, 7 a node is down or not ready, 8 a shard has no leader.";
 constexpr const char* kRemoveFooter =
-    "The node gives its votes to the others, sends its clients away and ends. A node that is down "
+    "Other nodes become voters in its place, and the node sends its clients away and ends. A node "
+    "that is down "
     "can be removed too. Its directory is refused from then on. The removal goes on if this "
     "command is interrupted."
     "\n\nExit codes: 0 done, 1 refused, or no node answered, 2 the command line or the "
@@ -55,7 +56,7 @@ class ClusterSubcommand final : public Subcommand {
         ->type_name("NAME")
         ->required();
     remove_.add_flag("--to-one", remove_command_.to_one,
-                     "Agree to fewer than three nodes, of which only one votes");
+                     "Agree to fewer than three nodes, of which only one is a voter");
     add_node_flags(remove_, remove_command_.sources, remove_command_.directory,
                    remove_command_.remote);
 

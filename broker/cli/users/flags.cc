@@ -32,17 +32,18 @@ class Passwd final : public PlainSubcommand<PasswdCommand> {
     app_.add_flag("--stdin", command_.from_standard_input,
                   "Read the password as one line from standard input, without asking");
     app_.add_flag("--token", command_.token,
-                  "Set a random password, and print the bearer token for HTTP clients")
+                  "Set a random password, and print it as a token for the HTTP door. `godwit "
+                  "token` makes those of the administration")
         ->excludes("--stdin", "--delete");
   }
 };
 
 constexpr const char* kTokenFooter =
     "Prints a new token once, and keeps only its hash in the file. An earlier token of that name "
-    "ends. Name the file in http.tokens_file of every node, and reload them. The role look may "
-    "read, steer may also change clients and messages, and all may also change users, rules and "
-    "the "
-    "cluster.\n\n"
+    "ends. Name the file in http.tokens_file of every node, and reload them. The role viewer (or "
+    "look) may read, operator (steer) may also change clients and messages, and admin (all) may "
+    "also change users, rules and the cluster. `godwit passwd --token` makes the tokens of the "
+    "HTTP door.\n\n"
     "Exit codes: 0 done, 1 the token could not be printed, 2 the command line or the file is "
     "wrong.";
 
@@ -55,10 +56,11 @@ class TokenSubcommand final : public PlainSubcommand<TokenCommand> {
     app_.add_option("FILE", command_.file, "The tokens file; made if need be")->required();
     app_.add_option("NAME", command_.name, "Who uses the token; the audit lines say it")
         ->required();
-    CLI::Option* role = app_.add_option("--role", command_.role, "What the token allows")
-                            ->type_name("look|steer|all")
-                            ->check(CLI::IsMember({"look", "steer", "all"}))
-                            ->capture_default_str();
+    CLI::Option* role =
+        app_.add_option("--role", command_.role, "What the token allows")
+            ->type_name("viewer|operator|admin|look|steer|all")
+            ->check(CLI::IsMember({"viewer", "operator", "admin", "look", "steer", "all"}))
+            ->capture_default_str();
     app_.add_flag("--delete", command_.erase, "Remove the token")->excludes(role);
   }
 };

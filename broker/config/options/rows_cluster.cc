@@ -73,7 +73,7 @@ constexpr std::array kClusterRows = {
         .name = "cluster.zone",
         .type = OptionType::kText,
         .help = "A name for what may fail together with this node, such as a rack or an "
-                "availability zone. With four or five nodes, the votes of a shard go to as many "
+                "availability zone. With four or five nodes, the voters of a shard are in as many "
                 "zones as possible. Empty: this node shares a zone with no other.",
         .field = OPTION_FIELD(config.cluster.zone),
     },
@@ -82,8 +82,8 @@ constexpr std::array kClusterRows = {
         .type = OptionType::kSeconds,
         .min = 1,
         .max = 86'400,
-        .help = "With four or five nodes: how long a node may be silent before others take its "
-                "votes. It gets votes again when it is back.",
+        .help = "With four or five nodes: how long a node may be silent before others "
+                "become voters in its place. It becomes a voter again when it is back.",
         .field = OPTION_FIELD(config.cluster.replace_after_seconds),
     },
     Option{

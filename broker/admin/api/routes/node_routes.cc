@@ -108,14 +108,18 @@ Outcome<Page<NodeReload>> reload_nodes(const Call& call) {
 }
 
 Outcome<Page<NodeLogLevel>> log_levels(const Call& call) {
+  if (call.has("component") && call.has("room")) {
+    return problem(kInvalid, "Give `component` or `room`, not both.");
+  }
+  const std::string room = call.text("component") + call.text("room");
   LogLevelsQuestion question;
   if (call.has("level")) {
-    question.change = {call.has("room") ? call.text("room") : "all", call.text("level")};
+    question.change = {room.empty() ? "all" : room, call.text("level")};
   }
   return list_by_node<NodeLogLevel>(
       call, question, [&](const std::string& node, const LogLevelsReply& reply, auto& items) {
         for (const LogLevelFacts& one : reply.levels) {
-          if (!call.has("room") || one.room == call.text("room")) {
+          if (room.empty() || one.room == room) {
             items.push_back({node, one.room, one.level});
           }
         }
@@ -263,9 +267,13 @@ std::vector<Route> health_routes() {
 }
 
 std::vector<Route> setting_routes() {
+  constexpr Parameter kComponent{.name = "component",
+                                 .type = Parameter::Type::kChoice,
+                                 .help = "Only this part of the broker",
+                                 .choices = kLogRooms};
   constexpr Parameter kRoom{.name = "room",
                             .type = Parameter::Type::kChoice,
-                            .help = "Only this part of the broker",
+                            .help = "Another name of `component`",
                             .choices = kLogRooms};
   return {
       {.method = "GET",
@@ -286,7 +294,7 @@ std::vector<Route> setting_routes() {
        .path = "log-levels",
        .command = "log show",
        .summary = "Show the log levels",
-       .parameters = {kRoom, kNodeParameter},
+       .parameters = {kComponent, kRoom, kNodeParameter},
        .columns = "node room level",
        .handler = &kHandler<log_levels>},
       {.method = "PUT",
@@ -299,6 +307,7 @@ std::vector<Route> setting_routes() {
                        .help = "The least important lines that are written",
                        .is_required = true,
                        .choices = "trace debug info warn error off"},
+                      kComponent,
                       kRoom,
                       kNodeParameter},
        .columns = "node room level",

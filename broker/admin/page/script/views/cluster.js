@@ -77,7 +77,7 @@ function cluster_picture(survey) {
 }
 
 function picture_legend() {
-  const meanings = {'part leads': 'leads a shard', 'part votes': 'votes', 'part copies': 'copies',
+  const meanings = {'part leads': 'leads a shard', 'part votes': 'voter', 'part copies': 'copies',
     'link broken': 'no link'};
   return el('figcaption', {}, el('ul', {}, Object.entries(meanings).map(([style, meaning]) =>
     el('li', {}, svg('svg', {viewBox: '0 0 18 12', 'aria-hidden': 'true'},
