@@ -106,6 +106,7 @@ std::unique_ptr<session::Span> Stages::begin_span(session::Span::Kind kind,
   auto span = std::make_unique<session::Span>(
       session::Span{.kind = kind,
                     .parent = parent.value_or(session::TraceParent()),
+                    .trace_state = parent ? session::tracestate_of(publish) : "",
                     .begin = begin,
                     .client_id = name_for_span(client_id_of(client)),
                     .topic = name_for_span(publish.topic.text()),

@@ -55,4 +55,18 @@ std::optional<TraceParent> traceparent_of(const mqtt::Publish& publish) {
   return std::nullopt;
 }
 
+std::string tracestate_of(const mqtt::Publish& publish) {
+  constexpr std::size_t kBytesMax = 512;
+  std::string state;
+  mqtt::Property property;
+  for (auto walk = publish.properties.walk(); walk.next(property) && state.size() <= kBytesMax;) {
+    if (property.id == mqtt::PropertyId::kUserProperty && property.text == "tracestate") {
+      state.append(state.empty() ? "" : ",").append(property.value.substr(0, kBytesMax + 1));
+    }
+  }
+  const bool is_printable =
+      std::ranges::all_of(state, [](char one) { return one >= ' ' && one <= '~'; });
+  return is_printable && state.size() <= kBytesMax ? state : "";
+}
+
 }  // namespace godwit::session

@@ -29,12 +29,16 @@ struct TraceParent {
 [[nodiscard]] std::optional<TraceParent> parse_traceparent(std::string_view text);
 // Reads the first user property `traceparent`.
 [[nodiscard]] std::optional<TraceParent> traceparent_of(const mqtt::Publish& publish);
+// Joins the user properties `tracestate`. Returns an empty text if that is no printable ASCII, or
+// is longer than the 512 bytes that the standard asks to pass on.
+[[nodiscard]] std::string tracestate_of(const mqtt::Publish& publish);
 
 // A span has no payload.
 struct Span {
   enum class Kind : std::uint8_t { kPublish, kDeliver };
   Kind kind = Kind::kPublish;
   TraceParent parent;
+  std::string trace_state = {};
   std::array<std::byte, 8> id{};
   Instant begin;
   Instant end;

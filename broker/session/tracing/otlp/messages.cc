@@ -25,11 +25,13 @@ void write_span(const session::Span& span, Duration origin, v1::Span& to) {
   if (span.parent.span != session::TraceParent().span) {
     to.set_parent_span_id(std::string(as_text(span.parent.span)));
   }
+  to.set_trace_state(span.trace_state);
   to.set_name(is_publish ? "publish" : "deliver");
   to.set_kind(is_publish ? v1::Span::KIND_CONSUMER : v1::Span::KIND_PRODUCER);
   to.set_begin_nanoseconds_since_1970(since_1970(span.begin));
   to.set_end_nanoseconds_since_1970(since_1970(span.end));
   add_attribute(to, "messaging.system").set_text("mqtt");
+  add_attribute(to, "messaging.operation.name").set_text(to.name());
   add_attribute(to, "messaging.destination.name").set_text(span.topic);
   add_attribute(to, "messaging.client.id").set_text(span.client_id);
   add_attribute(to, "messaging.message.body.size")
