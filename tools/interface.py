@@ -115,7 +115,7 @@ def log_events(top: pathlib.Path = TOP) -> set[str]:
 # --- the chart and the HTTP door -----------------------------------------------------------------
 
 CHART_VALUES = TOP / "deploy" / "helm" / "values.yaml"
-DOOR_DOCUMENT = TOP / "broker" / "net" / "door" / "page" / "openapi.yaml"
+DOOR_DOCUMENT = TOP / "broker" / "gateway" / "http" / "page" / "openapi.yaml"
 
 
 def choices(name: str, schema: dict[str, Any]) -> set[str]:

@@ -73,7 +73,8 @@ def properties(values):
     out = b""
     for name, value in (values or {}).items():
         number, kind = PROPERTY_IDS[name]
-        out += variable(number) + ENCODERS[kind](value)
+        for one in value if isinstance(value, list) else [value]:
+            out += variable(number) + ENCODERS[kind](one)
     return variable(len(out)) + out
 
 

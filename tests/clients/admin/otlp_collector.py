@@ -31,7 +31,7 @@ def attributes_of(pairs):
 def span_of(data, resource):
     span = fields_of(data)
     return {"trace": span[1][0].hex(), "id": span[2][0].hex(), "parent": span.get(4, [b""])[0].hex(),
-            "name": span[5][0].decode(), "begin": span[7][0] / 1e9, "end": span[8][0] / 1e9,
+            "state": span.get(3, [b""])[0].decode(), "name": span[5][0].decode(), "begin": span[7][0] / 1e9, "end": span[8][0] / 1e9,
             "events": [fields_of(event)[2][0].decode() for event in span.get(11, ())],
             **attributes_of(span[9]), **resource}
 

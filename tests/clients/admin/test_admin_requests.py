@@ -97,6 +97,25 @@ class Tokens(AdminOfOne):
         self.assertEqual(self.admin.column("name", "/alarms"), ["reload_failed"])
         self.assertEqual(self.ctl("config", "reload").returncode, 1)
 
+    def test_roles_and_components_have_their_usual_names_too(self):
+        file = self.broker.folder / "tokens"
+        tokens = [run("token", str(file), role, "--role", role).stdout.strip() for role in ("viewer", "operator", "admin")]
+        self.assertIn("\noperator:steer:", file.read_text())  # Every version reads that line.
+        file.write_text(file.read_text().replace("admin:all:", "admin:admin:"))
+        self.admin.call("POST", "/config/reload")
+        self.assertEqual([Admin(self.broker.http_port, token).get("/me")["role"] for token in tokens],
+                         ["look", "steer", "all"])
+        self.assertEqual(self.ctl("log", "set", "debug", "--component", "net").returncode, 0)
+        for name in ("component", "room"):
+            self.assertEqual(self.admin.column("level", "/log-levels", **{name: "net"}), ["debug"])
+        self.assertEqual(self.admin.column("level", "/log-levels", component="front"), ["info"])
+        self.assertEqual(self.admin.problem("GET", "/log-levels", component="net", room="net").status, 400)
+
+    def test_each_operation_has_an_id_of_its_own(self):
+        ids = {one["operationId"] for methods in self.admin.document["paths"].values() for one in methods.values()}
+        self.assertEqual(len(ids), len(self.admin.routes()))
+        self.assertIn("delete_sessions_by_client_id_queue", ids)
+
     def test_the_document_in_the_tree_is_the_one_that_is_served(self):
         self.assertEqual(self.admin.document, json.loads((TOP / "docs/operations/openapi.json").read_text()),
                          "curl localhost:9883/api/v1/openapi.json > docs/operations/openapi.json")
@@ -129,9 +148,9 @@ class BadInput(AdminOfOne):
     def test_a_body_is_judged_before_it_is_read(self):
         token = f"Authorization: Bearer {self.tokens['all']}\r\n"
         for head, status in (("Content-Length: 100000000", 401), (token + "Content-Length: 100000000", 413),
-                             (token + "Content-Length: " + "9" * 30, 413), (token + "Transfer-Encoding: chunked", 411),
+                             (token + "Content-Length: " + "9" * 30, 413), (token + "Transfer-Encoding: gzip", 411),
                              (token + "Content-Length: 1\r\nContent-Length: 2", 400),
-                             (token + "Content-Length: -1", 400),
+                             (token + "Content-Length: -1", 400), (token + "Expect: more", 417),
                              (token + "Content-Length: 2\r\nExpect: 100-continue", 100)):
             self.assertTrue(self.first_line(head).startswith(f"HTTP/1.1 {status} "), head)
 

@@ -113,14 +113,14 @@ class Transfer(AdminOfCluster):
         self.expect(self.back_up(cut, self.other), 1, "cut off")
         self.expect_restorable()
 
-    def test_another_node_says_that_the_backup_is_not_its_own(self):
+    def test_a_node_outside_the_cluster_says_that_the_backup_is_not_its_own(self):
         for node in (self.node, self.other):
             self.start_filled(node)
         own, other = self.admin_at(self.node), self.admin_at(self.other)
         backup = own.call("POST", "/backups")["id"]
-        self.assertIn("another node", other.problem("POST", "/backups/{id}/next", id=backup).detail)
+        self.assertIn("has never begun it", other.problem("POST", "/backups/{id}/next", id=backup).detail)
         other.call("POST", "/backups")
-        self.assertIn("another node", other.problem("DELETE", "/backups/{id}", id=backup).detail)
+        self.assertIn("has never begun it", other.problem("DELETE", "/backups/{id}", id=backup).detail)
         self.assertIn("from 0 to 0", own.problem("POST", "/backups/{id}/next", id=backup, offset=1).detail)
 
     def test_its_thread_is_only_a_little_behind_the_others(self):

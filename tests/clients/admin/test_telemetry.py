@@ -36,9 +36,9 @@ class ThreeNodes(AdminOfCluster):
         nodes = self.start_steered(**{"tracing.endpoint": f"{HOST}:{collector.port}"})
         reader = self.connected(nodes[1], "reader", "#", **KEPT)
         topic = HOSTILE + "\u20ac" * 100
-        before = time.time()
-        self.connected(nodes[0], "publisher").publish(topic, b"secret", qos=1, properties=TRACED)
-        self.assertEqual(reader.receive_message().properties["user_property"], [CONTEXT])
+        before, context = time.time(), [CONTEXT, ("tracestate", "a=1"), ("tracestate", "b=2")]
+        self.connected(nodes[0], "publisher").publish(topic, b"secret", qos=1, properties={"user_property": context})
+        self.assertEqual(reader.receive_message().properties["user_property"], context)
         self.wait(lambda: len(collector.spans) == 2, "both spans")
         deliver, publish = sorted(collector.spans, key=lambda span: span["name"])
         for span, name, node, client, events in (
@@ -46,7 +46,7 @@ class ThreeNodes(AdminOfCluster):
                 (deliver, "deliver", nodes[1], "reader", ["delivered"])):
             wanted = {"trace": TRACE, "parent": PARENT, "name": name, "events": events, "service.name": "godwit",
                       "service.instance.id": address_of(node), "messaging.client.id": client, "messaging.mqtt.qos": 1,
-                      "messaging.message.body.size": 6,
+                      "messaging.message.body.size": 6, "messaging.operation.name": name, "state": "a=1,b=2",
                       "messaging.destination.name": topic.encode()[:256].decode(errors="ignore")}
             self.assertEqual({key: span[key] for key in wanted}, wanted)
             self.assertTrue(before - 60 < span["begin"] <= span["end"] < time.time() + 60, span)

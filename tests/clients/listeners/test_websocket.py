@@ -106,6 +106,16 @@ class Handshake(WebSocketTest):
         data = request(fields=[("Origin", "https://anywhere.example")])
         self.assertEqual(self.client(data).connect().reason, 0)
 
+    def test_development_mode_lets_only_pages_of_this_machine_or_named_ones_connect(self):
+        foreign = request(fields=[("Origin", "https://anywhere.example")])
+        self.start_ws('profile = "development"\n')
+        self.assertEqual(self.socket().shake_hands(foreign)[0], 403)
+        self.assertEqual(self.socket().shake_hands(request(fields=[("Origin", "null")]))[0], 403)
+        for own in (request(), request(fields=[("Origin", "http://localhost:5173")])):
+            self.assertEqual(self.client(own).connect().reason, 0)
+        self.start_ws('profile = "development"\n', origins="https://anywhere.example")
+        self.assertEqual(self.client(foreign).connect().reason, 0)
+
     def test_another_path(self):
         self.start_ws(path="/ws/broker")
         self.assertEqual(self.client(request("GET /ws/broker HTTP/1.1")).connect().reason, 0)

@@ -9,7 +9,7 @@ from kit.tls_broker import OPEN
 class WebSocketTest(BrokerTest):
     def start_ws(self, config="", **options):
         listeners = table("listener.ws", **({"bind": "127.0.0.1:0"} | options))
-        self.broker = self.start_broker(config=OPEN + config + listeners, bind=())
+        self.broker = self.start_broker(config=config + OPEN + listeners, bind=())
         self.port = self.broker.ports_of("ws")[0]
         return self.broker
 

@@ -6,6 +6,7 @@ import unittest
 
 from kit.broker import run, table
 from kit.http_door import BINARY, SMALL_STORE, DoorTest
+from kit.proxies import Nginx
 from kit.reserved_ports import reserve_ports
 from kit.tls_broker import TlsTest, listener
 from page import WithPage
@@ -154,6 +155,35 @@ class DoorPage(WithPage, DoorTest, TlsTest):
         self.assertEqual([page.run(FETCH, topic, options) for options in (put, {})], [200, 200])
         page.run("(url) => { new EventSource(url).onmessage = (event) => document.body.append(event.data); }", events)
         page.expect('"payload":"1"')
+        traced = {"method": "POST", "body": "2", "headers": {"traceparent": "00-1-2-01"}}
+        self.assertEqual(page.run(FETCH, topic, traced), 200)
+        self.assertEqual(page.run("(url) => fetch(url, {method: 'POST', body: 'x'.repeat(5e6)}).then((one) => one.status)",
+                                  topic), 413)
+
+    def test_an_event_source_outlasts_a_node_that_cannot_serve(self):
+        (port,) = reserve_ports(1)
+        door = SMALL_STORE + table("listener.http", bind=f"127.0.0.1:{port}")
+        self.broker = self.start_open_broker(config=table("mqtt", server_reference="elsewhere.example") + door)
+        page = self.visit(self.address("/v1/openapi"))
+        page.run("""() => {
+          const source = new EventSource('/v1/events?filter=t');
+          for (const name of ['message', 'end']) source.addEventListener(name, (event) => document.body.append(event.data));
+        }""")
+        page.expect('"error":"unavailable"')
+        self.assertEqual(self.broker.stop(), 0)
+        self.broker.configure(door)
+        self.broker.restart()
+        self.door().topic("PUT", "t", b"back").expect(200)
+        page.expect('"payload":"back"')
+
+    def test_it_works_behind_nginx_below_a_path(self):
+        self.start_door()
+        proxy = self.enterContext(Nginx({"door": self.broker.ports_of("http_door")}))
+        page = self.visit(proxy.url("door") + "/")
+        page.expect("Listening")
+        page.fill("Topic", "a//b/../c")
+        page.click("Set")
+        page.expect("a//b/../c retained", within="#topics")
 
     def test_a_retained_page_does_not_run(self):
         self.start_door()

@@ -67,7 +67,8 @@ class PageBadInputTest(WithPage, AdminOfCluster):
         self.go("Clients")
         page.click("Sessions")
         page.click(".")
-        page.expect("A browser cannot ask for this client id")
+        self.confirm("End session")
+        page.expect("The client has no session")
 
     def test_a_flood_of_100_000_topics_and_a_message_of_4_mb(self):
         page, client = self.page, self.connected(self.nodes[1], "flood")

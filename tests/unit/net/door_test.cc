@@ -270,6 +270,48 @@ TEST_F(HttpDoor, clients_that_wait_for_later_requests_are_bounded) {
   EXPECT_EQ(loop.front(0).connection_count(), door::Limits::kSharedClients + 1);
 }
 
+TEST_F(HttpDoor, a_key_is_one_message_also_after_a_100_and_in_chunks) {
+  HttpPeer stream(loop, door_head("GET /v1/events?filter=t"));
+  ASSERT_TRUE(stream.sees("retry"));
+  HttpPeer peer(loop,
+                door_head("POST /v1/topics/t",
+                          "Idempotency-Key: k\r\nExpect: 100-continue\r\nContent-Length: 1\r\n"));
+  ASSERT_TRUE(peer.sees("100 Continue\r\n\r\n"));
+  peer.send("x");
+  ASSERT_TRUE(loop.run_until([&] { return !peer.unread().empty(); }));
+  EXPECT_TRUE(peer.unread().starts_with("HTTP/1.1 200 OK"));
+  ASSERT_TRUE(peer.sees("true}"));
+  peer.send(door_head("POST /v1/topics/t", "Idempotency-Key: k\r\n" + std::string(kChunked)) +
+            "1\r\nx\r\n0\r\n\r\n");
+  ASSERT_TRUE(peer.sees("200 OK"));
+  peer.send(door_request("POST /v1/topics/t", "last"));
+  EXPECT_TRUE(stream.sees(R"("payload":"x")"));
+  EXPECT_TRUE(
+      stream.sees("id: 2\nevent: message\n"
+                  R"(data: {"topic":"t","qos":0,"retain":false,"payload":"last")"));
+}
+
+TEST_F(HttpDoor, keys_are_bounded_by_the_budget_and_by_time) {
+  HttpPeer peer(loop);
+  const auto publish = [](HttpPeer& by, std::size_t key) {
+    by.send(door_head("POST /v1/topics/t", "Idempotency-Key: " + std::to_string(key) + "\r\n"));
+  };
+  constexpr std::size_t kKeys =
+      (8U << 20U) / door::Limits::kBudgetDivisor / door::Limits::kKeyBytes;
+  for (std::size_t key = 0; key < kKeys; ++key) {
+    publish(peer, key);
+    ASSERT_TRUE(peer.sees("200 OK"));
+  }
+  publish(peer, kKeys);
+  ASSERT_TRUE(peer.sees("429 Too Many"));
+  peer.send(door_request("POST /v1/topics/t", "without a key"));
+  ASSERT_TRUE(peer.sees("200 OK"));
+  loop.clock.advance(door::Limits::kKeyTime);
+  HttpPeer later(loop);
+  publish(later, kKeys);
+  EXPECT_TRUE(later.sees("200 OK"));
+}
+
 TEST_F(HttpDoor, a_stop_ends_streams_with_the_reason) {
   {
     HttpPeer stream(loop, door_head("GET /v1/events?filter=t"));

@@ -1,9 +1,15 @@
 #include "broker/net/server/http_server.h"
 
+#include <arpa/inet.h>
 #include <gtest/gtest.h>
+#include <sys/socket.h>
 
+#include <atomic>
+#include <future>
 #include <memory>
+#include <semaphore>
 #include <string>
+#include <vector>
 
 #include "tests/unit/net/loopback.h"
 
@@ -16,18 +22,48 @@ using std::chrono::seconds;
 constexpr const char* kGet = "GET /page HTTP/1.1\r\nHost: a\r\n\r\n";
 constexpr const char* kGetAndClose = "GET /page HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n";
 
+// Takes bodies of up to 100,000 bytes, and answers only the requests to /api/now.
+class HoldingService final : public http::Service {
+ public:
+  Result<std::size_t, http::Response> screen(const http::Head& /*head*/,
+                                             const http::Peer& /*peer*/) override {
+    return 100'000;
+  }
+  http::Response refuse(const http::Refusal& refusal) override {
+    return {refusal.status, "text/plain", ""};
+  }
+  void serve(http::Request request, const http::Peer& /*peer*/,
+             std::function<void(http::Response)> reply) override {
+    if (request.target == "/api/now") {
+      return reply({200, "text/plain", ""});
+    }
+    held.release();
+  }
+
+  std::counting_semaphore<> held{0};
+};
+
+std::string post(std::string_view path, std::size_t bytes) {
+  return "POST " + std::string(path) +
+         " HTTP/1.1\r\nHost: a\r\nConnection: close\r\nContent-Length: " + std::to_string(bytes) +
+         "\r\n\r\n" + std::string(bytes, 'x');
+}
+
 class HttpServerTest : public testing::Test {
  protected:
   void start(const HttpServerSettings& settings = {}) {
     server_ = std::make_unique<HttpServer>(
         settings, service_,
-        [](const http::Request& request) {
+        [this](const http::Request& request) {
+          pages_before_probe_ = request.target == "/livez" ? pages_ : pages_before_probe_.load();
+          ++pages_;
           return http::Response{200, "text/plain", request.method + ' ' + request.target};
         },
         metrics_);
     const auto address = server_->listen("127.0.0.1", 0);
     ASSERT_TRUE(address) << address.error().text;
     port_ = static_cast<std::uint16_t>(std::stoi(address->substr(address->find(':') + 1)));
+    server_->delegate("/api/", holding_);
     server_->start();
     service_.start();
   }
@@ -41,6 +77,9 @@ class HttpServerTest : public testing::Test {
     return client.receive_text_until_end();
   }
 
+  HoldingService holding_;
+  int pages_ = 0;  // The service thread counts them.
+  std::atomic<int> pages_before_probe_ = 0;
   MetricSheet metrics_;
   ServiceThread service_;
   std::unique_ptr<HttpServer> server_;
@@ -72,9 +111,10 @@ TEST_F(HttpServerTest, serves_several_requests_on_one_connection) {
   const std::string once = answer_to(kGet + std::string(kGetAndClose));
   // The first answer of a connection that stays open has no "Connection: close".
   const std::size_t length = once.find("GET /page") + std::string_view("GET /page").size();
+  const std::size_t date = once.find("GMT");  // The rest of an answer is the same in each second.
   for (int i = 0; i < 3; ++i) {
     client.send(kGet);
-    EXPECT_EQ(as_text(client.receive(length)), once.substr(0, length));
+    EXPECT_EQ(as_text(client.receive(length)).substr(date), once.substr(date, length - date));
   }
 }
 
@@ -131,6 +171,81 @@ TEST_F(HttpServerTest, a_connection_beyond_the_bound_replaces_the_one_that_has_w
     one->send(kGetAndClose);
     EXPECT_TRUE(one->receive_text_until_end().starts_with("HTTP/1.1 200 "));
   }
+}
+
+TEST_F(HttpServerTest, the_host_with_most_connections_gives_way_first) {
+  start({.connections_max = 3});
+  Peer prober = unconnected_socket();
+  sockaddr_in from{.sin_family = AF_INET,
+                   .sin_port = 0,
+                   .sin_addr = {htonl(INADDR_LOOPBACK + 1)},
+                   .sin_zero = {}};
+  ASSERT_EQ(::bind(prober.descriptor(), reinterpret_cast<sockaddr*>(&from), sizeof(from)), 0);
+  test::connect(prober, port_);
+  std::vector<Peer> flood;
+  for (int count = 0; count < 10; ++count) {
+    flood.push_back(connect());
+  }
+  EXPECT_TRUE(flood[7].at_end());
+  prober.send(kGetAndClose);
+  EXPECT_TRUE(prober.receive_text_until_end().starts_with("HTTP/1.1 200 "));
+}
+
+TEST_F(HttpServerTest, requests_that_wait_for_the_service_leave_room_for_a_probe) {
+  start({.connections_max = 4});
+  std::vector<Peer> waiting;
+  for (int count = 0; count < 3; ++count) {
+    waiting.emplace_back(connect()).send(post("/api/never", 0));
+    holding_.held.acquire();
+  }
+  EXPECT_TRUE(answer_to(post("/api/never", 0)).starts_with("HTTP/1.1 503 "));
+  EXPECT_TRUE(answer_to(kGetAndClose).starts_with("HTTP/1.1 200 "));
+}
+
+TEST_F(HttpServerTest, a_probe_gets_in_beside_the_only_connection) {
+  start({.connections_max = 1});
+  Peer waiting = connect();
+  waiting.send(post("/api/never", 0));
+  holding_.held.acquire();
+  EXPECT_TRUE(answer_to(kGetAndClose).starts_with("HTTP/1.1 200 "));
+}
+
+TEST_F(HttpServerTest, bodies_share_a_budget_that_short_ones_pass) {
+  start({.bodies_bytes_max = 100'000});
+  for (int count = 0; count < 3; ++count) {
+    EXPECT_TRUE(answer_to(post("/api/now", 90'000)).starts_with("HTTP/1.1 200 "));
+  }
+  Peer waiting = connect();
+  waiting.send(post("/api/never", 100'000));
+  holding_.held.acquire();
+  EXPECT_TRUE(answer_to(post("/api/now", 20'000)).starts_with("HTTP/1.1 503 "));
+  EXPECT_TRUE(answer_to(post("/api/now", 1'000)).starts_with("HTTP/1.1 200 "));
+}
+
+TEST_F(HttpServerTest, a_probe_does_not_wait_for_all_pages_that_were_asked_for_before) {
+  constexpr int kClients = 50;
+  start();
+  std::vector<Peer> clients;
+  for (int count = 0; count <= kClients; ++count) {
+    clients.emplace_back(connect()).send(kGet);
+    static_cast<void>(clients.back().receive_some());
+  }
+  // All requests arrive while the thread is held.
+  std::promise<void> are_sent;
+  service_.post([this, sent = are_sent.get_future().share()] {
+    pages_ = 0;
+    holding_.held.release();
+    sent.wait();
+  });
+  holding_.held.acquire();
+  for (Peer& client : clients) {
+    client.send(&client == &clients.back() ? "GET /livez HTTP/1.1\r\nHost: a\r\n\r\n" : kGet);
+  }
+  are_sent.set_value();
+  for (Peer& client : clients) {
+    EXPECT_TRUE(as_text(client.receive_some()).starts_with("HTTP/1.1 200 "));
+  }
+  EXPECT_LE(pages_before_probe_, 3);
 }
 
 TEST_F(HttpServerTest, stopping_cuts_open_connections) {

@@ -19,12 +19,17 @@ paths:
       - name: topic
         in: path
         required: true
-        description: A topic name without wildcards. Its slashes may be escaped or not.
+        description: >-
+          A topic name without wildcards. Its slashes may be escaped or not. A proxy may change a
+          path. With `-` here, the query has the topic under the name `topic`.
         schema: {type: string, minLength: 1}
         example: home/door
     post:
       operationId: publish
       summary: Publish a message
+      description: >-
+        With the header Idempotency-Key, a repeat of the same topic and payload within 10 minutes is
+        not published again. Such a message has QoS 2, and cannot be retained.
       parameters:
         - $ref: '#/components/parameters/qos'
         - name: retain
@@ -113,12 +118,13 @@ paths:
         - name: qos
           in: query
           description: The QoS of the subscriptions.
-          schema: {type: integer, enum: [0, 1], default: 0}
+          schema: {type: integer, enum: [0, 1, 2], default: 0}
       responses:
         '200':
           description: >-
             The subscriptions are in force. The data of an event `message` is a Message. The data of
             an event `end` is a Problem, and the connection then closes. A comment comes every 15 s.
+            A request that accepts text/event-stream gets 429 and 503 as such an event.
           content:
             text/event-stream:
               schema: {type: string}
@@ -233,7 +239,7 @@ components:
       name: qos
       in: query
       description: With 0 the answer is 202, and promises nothing.
-      schema: {type: integer, enum: [0, 1], default: 1}
+      schema: {type: integer, enum: [0, 1, 2], default: 1}
     messageExpiry:
       name: messageExpiry
       in: query
@@ -337,8 +343,9 @@ components:
           schema: {$ref: '#/components/schemas/Problem'}
     Other:
       description: >-
-        Any request can get 404 `no_route`, 405 `wrong_method`, 408 `too_slow`, 413 `too_large`,
-        431 `head_too_large` and 505 `wrong_version`.
+        Any request can get 404 `no_route`, 405 `wrong_method`, 408 `too_slow`,
+        412 `false_condition`, 413 `too_large`, 415 `unknown_encoding`, 417 `unknown_expectation`,
+        431 `head_too_large`, 501 `not_offered` and 505 `wrong_version`.
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Problem'}
@@ -352,7 +359,7 @@ components:
         - required: [payload_base64]
       properties:
         topic: {type: string}
-        qos: {type: integer, enum: [0, 1]}
+        qos: {type: integer, enum: [0, 1, 2]}
         retain: {type: boolean, description: The message was published as a retained one.}
         payload: {type: string, description: A payload that is UTF-8 without U+0000.}
         payload_base64: {type: string, contentEncoding: base64, description: Any other payload.}
@@ -375,11 +382,16 @@ components:
         messages: {type: array, maxItems: 256, items: {$ref: '#/components/schemas/Message'}}
     Problem:
       type: object
-      required: [error, message]
+      required: [error, message, type, title, status, detail]
       properties:
         error:
           type: string
           enum: [bad_request, unauthenticated, forbidden, foreign_origin, no_route, no_value,
-                 wrong_method, too_slow, queue_in_use, too_large, quota_exceeded, head_too_large,
-                 not_offered, unavailable, unconfirmed, wrong_version]
+                 wrong_method, too_slow, queue_in_use, false_condition, too_large, unknown_encoding,
+                 unknown_expectation, quota_exceeded, head_too_large, not_offered,
+                 unavailable, unconfirmed, wrong_version]
         message: {type: string, description: An explanation for people. Its wording may change.}
+        type: {type: string, description: This and the following members are those of RFC 9457.}
+        title: {type: string}
+        status: {type: integer}
+        detail: {type: string}
