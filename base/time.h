@@ -23,7 +23,7 @@ using Instant = std::chrono::time_point<MonotonicTimeLine, Duration>;
 // kNever is later than every real instant.
 inline constexpr Instant kNever = Instant::max();
 
-// Clock is the port to the machine's clock; broker/app and the test kit implement it. Thread: any.
+// Clock is the port to the machine's clock; base/os and the test kit implement it. Thread: any.
 class Clock {
  public:
   virtual ~Clock() = default;

@@ -141,7 +141,7 @@ tls:
       # @schema issuer
       issuerRef: {}
   admin:
-    # A Secret with `tls.crt` and `tls.key` for `ingress.admin`. The broker's HTTP port has no TLS.
+    # A Secret with `tls.crt` and `tls.key` for `ingress.admin`.
     secretName: ""
     certManager:
       # Lets cert-manager issue the certificate.

@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::string_view kReferenceIntroduction = R"(# Configuration
 
-<!-- Made by `godwit config reference`; change the rows in broker/app/config/options/rows_*.cc. -->
+<!-- Made by `godwit config reference`; change the rows in broker/config/options/rows_*.cc. -->
 
 Every option has a name, `section.key`, and a default. A configuration file goes before the default,
 the environment before the file, and the command line before all:

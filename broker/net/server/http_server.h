@@ -2,7 +2,7 @@
 // the administration.
 //
 // The header size, the number of connections, the idle time, and the time for a request and its
-// response are all limited. No client can keep a probe out, or make it wait for long (ADR 0033).
+// response are all limited. No client can keep a probe out, or make it wait for long (ADR 0035).
 //
 // Owner: the application. It destroys the server after stopping the service thread and before
 // destroying that thread. Thread: the owner's for the constructor, listen and start, in this order;

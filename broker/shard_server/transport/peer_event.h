@@ -31,11 +31,11 @@ struct ChunkFrom {  // receive_chunk; after a refusal, call PeerTransport::refus
   NodeId node;
   Bytes chunk;
 };
-struct Met {  // The streams to this node are up. broker/app handles this event.
+struct Met {  // The streams to this node are up. broker/node handles this event.
   peer::Identity peer;
   std::uint32_t level = 0;  // The feature level that both nodes speak.
 };
-struct Parted {  // The streams to this address are down. broker/app handles this event too.
+struct Parted {  // The streams to this address are down. broker/node handles this event too.
   std::string address;
   std::optional<peer::Refusal> refusal;  // Set if they were refused at their start.
 };
@@ -44,7 +44,7 @@ struct ReportFrom {  // members().hear
   peer::Id process{};
   membership::Report report;
 };
-struct ProgressFrom {  // broker/app handles this event too.
+struct ProgressFrom {  // broker/node handles this event too.
   NodeId node;
   peer::Id process{};
   ProgressNote note;

@@ -55,7 +55,7 @@
 {{- end }}
 
 {{- if and (include "godwit.tlsSecretName" (list . "admin")) (not .Values.ingress.admin.host) }}
-  {{- fail "tls.admin needs ingress.admin.host, because the broker's HTTP port has no TLS." }}
+  {{- fail "tls.admin needs ingress.admin.host, because it is for the Ingress. For TLS at the pods, set config.http.certificate_file and key_file." }}
 {{- end }}
 
 {{- if and .Values.metrics.serviceMonitor.enabled .Values.metrics.podMonitor.enabled }}

@@ -3,7 +3,7 @@ apiVersion: v1
 kind: Service
 {{ include "godwit.metadata" (dict "root" . "name" (include "godwit.name" (list . "admin")) "component" "admin") }}
 spec:
-  # A list has to be continued at the node that began it.
+  # A list goes on faster at the node that began it, and with version 0.2.0 only there.
   sessionAffinity: ClientIP
   selector: {{- include "godwit.selector" . | nindent 4 }}
   ports:
