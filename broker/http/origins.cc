@@ -27,10 +27,12 @@ bool is_same_origin(const Request& request) {
   // A proxy may have ended TLS, so the scheme says nothing.
   const std::string_view host = host_of_origin(*origin);
   // A proxy may also change Host, or drop its port. Then the browser has to vouch: no page can set
-  // Sec-Fetch-Site, and a foreign one can set X-Requested-With only after a preflight.
-  return !host.empty() && (names_equal(host, request.field("Host")) ||
-                           request.field("Sec-Fetch-Site") == "same-origin" ||
-                           !request.field("X-Requested-With").empty());
+  // Sec-Fetch-Site, and a foreign one can set X-Requested-With only after a preflight. The value of
+  // that field matters, because the web views of Android add one of their own.
+  const std::string_view site = request.field("Sec-Fetch-Site");
+  const bool vouches =
+      site.empty() ? request.field("X-Requested-With") == "godwit" : site == "same-origin";
+  return !host.empty() && (vouches || names_equal(host, request.field("Host")));
 }
 
 bool is_from_this_machine(const Request& request) {

@@ -27,7 +27,11 @@ TEST(Origins, another_port_is_foreign_unless_the_browser_vouches) {
   EXPECT_FALSE(
       is_same_origin(with({host, origin, {"Access-Control-Request-Headers", "x-requested-with"}})));
   EXPECT_TRUE(is_same_origin(with({host, origin, {"Sec-Fetch-Site", "same-origin"}})));
-  EXPECT_TRUE(is_same_origin(with({host, origin, {"X-Requested-With", "page"}})));
+  EXPECT_TRUE(is_same_origin(with({host, origin, {"X-Requested-With", "godwit"}})));
+  // A web view of Android adds the name of its app to the requests of any page.
+  EXPECT_FALSE(is_same_origin(with({host, origin, {"X-Requested-With", "org.example.app"}})));
+  EXPECT_FALSE(is_same_origin(
+      with({host, origin, {"X-Requested-With", "godwit"}, {"Sec-Fetch-Site", "cross-site"}})));
   EXPECT_FALSE(is_same_origin(with({{"Host", ""}, {"Origin", "null"}})));
 }
 
@@ -38,8 +42,8 @@ TEST(Origins, a_site_that_points_at_this_machine_is_not_of_it) {
       is_from_this_machine(with({{"Host", "localhost:1"}, {"Origin", "http://localhost:2"}})));
   EXPECT_FALSE(is_from_this_machine(with({{"Host", "a.example"}})));
   EXPECT_FALSE(is_from_this_machine(with({{"Host", "a.example"}, {"Origin", "http://a.example"}})));
-  EXPECT_FALSE(is_from_this_machine(
-      with({{"Host", "127.0.0.1"}, {"Origin", "http://a.example"}, {"X-Requested-With", "page"}})));
+  EXPECT_FALSE(is_from_this_machine(with(
+      {{"Host", "127.0.0.1"}, {"Origin", "http://a.example"}, {"X-Requested-With", "godwit"}})));
 }
 
 }  // namespace
