@@ -52,7 +52,7 @@ class Gateways {
 
  private:
   LocalClients clients_;
-  std::map<GatewayId, std::unique_ptr<Gateway>> all_;  // Their sockets refer to the clients.
+  std::map<GatewayId, std::unique_ptr<Gateway>> all_;  // These are destroyed first.
 };
 
 }  // namespace godwit::gateway

@@ -15,10 +15,8 @@ struct Context {
   Probe probe;
   front::GatewayPort& port = clients.port();
   gateway::Budget budget = {port.settings(), probe.held_bytes};
-  gateway::DueList due = {};  // These connections go on in the next turn.
-  std::size_t keys_left =
-      0;  // So many requests with an Idempotency-Key may come until `keys_until`.
-  Instant keys_until = Instant::min();
+  gateway::DueList due = {};            // These connections go on in the next turn.
+  Instant keys_until = Instant::min();  // The requests with a key have used up the time until then.
   http::DateField date = {};
   std::string head = {};  // The head of each answer is made here.
 

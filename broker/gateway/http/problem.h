@@ -49,7 +49,7 @@ struct ProblemRow {
   std::string_view sentence;
 };
 inline constexpr auto kProblems = std::to_array<ProblemRow>({
-    {400, "bad_request", "The request is not HTTP/1.1."},
+    {400, "bad_request", "The request is not valid."},
     {401, "unauthenticated", "The user name and password, or the token, are missing or wrong."},
     {403, "forbidden", "The access rules do not allow this, or the topic belongs to the broker."},
     {403, "foreign_origin", "The option `origins` of this listener does not name the web page."},

@@ -56,7 +56,7 @@ class BadInput(DoorTest):
     def test_parameters_and_names_must_be_valid(self):
         door = self.door()
         for method, start, endings in (
-            ("POST", "/v1/topics/t?", ("qos=2", "qos=1&qos=0", "retain=1", "messageExpiry=4294967296", "Qos=1",
+            ("POST", "/v1/topics/t?", ("qos=3", "qos=1&qos=0", "retain=2", "messageExpiry=4294967296", "Qos=1",
                                        "responseTopic=%23", "correlationData=*", "userProperty=a", "userProperty=a:%00")),
             ("GET", "/v1/events", ("", "?filter=", "?filter=%23/a", "?filter=%ff", "?" + "filter=a&" * 65)),
             ("POST", "/v1/queues/q?filter=t&", ("max=257", "wait=-1", "wait=301", "sessionExpiry=0")),

@@ -61,6 +61,20 @@ class ThreeNodes(DoorClusterTest):
         self.request("DELETE", "/v1/queues/q").expect(204)
         self.assertEqual(self.fetch()["messages"], [])
 
+    def test_a_key_is_repeated_at_another_node_after_the_death_of_the_first(self):
+        self.fetch()
+        sent = [b"%d" % number for number in range(40)]
+        doors = [DoorClient(self.ports[0]).ask("POST", "/v1/topics/t", one, {"Idempotency-Key": "k"}) for one in sent]
+        doors[0].answer()  # The others are anywhere on their way.
+        self.cluster.kill(self.nodes[0])
+        self.turns = itertools.cycle(self.ports[1:])
+        for door, payload in zip(doors, sent):
+            with door:
+                self.request("POST", "/v1/topics/t", payload, fields={"Idempotency-Key": "k"}).expect(200)
+        # Nothing is acknowledged, so each batch has all that has arrived.
+        wait_until(lambda: set(payloads_of(self.fetch())) == set(sent), "all messages")
+        self.assertEqual(sorted(payloads_of(self.fetch())), sorted(sent))
+
     def test_one_node_of_three_confirms_nothing(self):
         port = self.ports[0]
         stored = (("POST", "/v1/queues/q?filter=t"), ("POST", "/v1/topics/t"),

@@ -119,7 +119,8 @@ TEST_F(HttpDoor, an_unclear_end_of_the_body_ends_the_connection) {
         chunked + "1;" + std::string(2'000, 'e'), many_extensions, chunked + "1\nx\r\n",
         chunked + "1\r\nxy\r\n", chunked + "-1\r\n", chunked + "0x1\r\n",
         chunked + "10000000000000000\r\n", std::string("\x16\x03")}) {
-    EXPECT_TRUE(HttpPeer(loop, request).sees("400 Bad Request\r\nConnection: close")) << request;
+    HttpPeer peer(loop, request);
+    EXPECT_TRUE(peer.sees("400 Bad Request\r\n") && peer.sees("\r\nConnection: close")) << request;
   }
   EXPECT_EQ(loop.metric("godwit_publish_received_total"), 0);
 }
@@ -306,10 +307,20 @@ TEST_F(HttpDoor, keys_are_bounded_by_the_budget_and_by_time) {
   ASSERT_TRUE(peer.sees("429 Too Many"));
   peer.send(door_request("POST /v1/topics/t", "without a key"));
   ASSERT_TRUE(peer.sees("200 OK"));
-  loop.clock.advance(door::Limits::kKeyTime);
-  HttpPeer later(loop);
-  publish(later, kKeys);
-  EXPECT_TRUE(later.sees("200 OK"));
+  pass(door::Limits::kKeyTime / kKeys + door::Limits::kSweep);
+  publish(peer, kKeys);
+  EXPECT_TRUE(peer.sees("200 OK"));
+}
+
+TEST(HttpDoorAlone, refuses_a_key_that_it_could_not_keep_for_its_time) {
+  BrokerLoop loop({.limits = {.session_expiry_seconds_max = 599}});
+  EXPECT_TRUE(HttpPeer(loop, door_head("POST /v1/topics/t", "Idempotency-Key: k\r\n"))
+                  .sees("501 Not Implemented"));
+}
+
+TEST(HttpDoorAlone, may_be_destroyed_while_a_queue_has_its_client) {
+  BrokerLoop loop({});
+  EXPECT_TRUE(HttpPeer(loop, door_head("POST /v1/queues/q?filter=t")).sees("200 OK"));
 }
 
 TEST_F(HttpDoor, a_stop_ends_streams_with_the_reason) {

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "base/encoding/percent.h"
@@ -61,14 +62,15 @@ std::string name_of_key(const Request& request) {
   return name;
 }
 
+// Each key takes its share of kKeyTime, and the shares may reach that far into the future.
 bool takes_one_more_key(Context& context) {
-  if (context.now() >= context.keys_until) {
-    context.keys_until = context.now() + Limits::kKeyTime;
-    context.keys_left =
-        context.port.settings().memory_budget_bytes / Limits::kBudgetDivisor / Limits::kKeyBytes;
-  }
-  const bool has_room = context.keys_left > 0;
-  context.keys_left -= has_room ? 1 : 0;
+  const std::size_t keys_max =
+      context.port.settings().memory_budget_bytes / Limits::kBudgetDivisor / Limits::kKeyBytes;
+  const Instant until =
+      std::max(context.keys_until, context.now()) +
+      Duration(Limits::kKeyTime) / std::max<Duration::rep>(1, static_cast<Duration::rep>(keys_max));
+  const bool has_room = until <= context.now() + Limits::kKeyTime;
+  context.keys_until = has_room ? until : context.keys_until;
   return has_room;
 }
 

@@ -34,8 +34,10 @@ void Publisher::serve(Connection& caller) {
         {Problem::kBadRequest,
          "MQTT cannot retain an empty message. DELETE removes a retained message."});
   }
-  if (!request.call.idempotency_key.empty() && protocol().offer().session_expiry_seconds == 0U) {
-    return caller.refuse({Problem::kNotOffered, "Idempotency-Key needs persistent sessions."});
+  if (!request.call.idempotency_key.empty() &&
+      protocol().offer().session_expiry_seconds.value_or(UINT32_MAX) < Limits::kKeyTime.count()) {
+    return caller.refuse(
+        {Problem::kNotOffered, "Idempotency-Key needs sessions that are kept for 10 minutes."});
   }
   waiting_.push_back(&caller);
   go_on();

@@ -63,7 +63,7 @@ void QueueReader::message(const mqtt::Publish& message) {
   if (message.qos == mqtt::Qos::kAtLeastOnce) {
     held_.push_back(
         {message.packet_id, mqtt::MessageRef::make(message, now()), message.dup ? 0 : request_});
-    context().budget.hold(held_bytes_, held_bytes_ + held_.back().message->size_bytes());
+    budget_.hold(held_bytes_, held_bytes_ + held_.back().message->size_bytes());
   }
 }
 
@@ -74,7 +74,7 @@ void QueueReader::go_on() {
       answer();
     }
   }
-  if (is_open() && callers.empty() && !held_.empty() && context().budget.is_exceeded()) {
+  if (is_open() && callers.empty() && !held_.empty() && budget_.is_exceeded()) {
     disconnect();  // The session still has the messages.
   }
 }
@@ -109,7 +109,7 @@ bool QueueReader::acknowledge() {
 
 void QueueReader::acknowledge_first() {
   protocol().acknowledge(held_.front().packet_id, now());
-  context().budget.hold(held_bytes_, held_bytes_ - held_.front().message->size_bytes());
+  budget_.hold(held_bytes_, held_bytes_ - held_.front().message->size_bytes());
   held_.pop_front();
 }
 

@@ -24,7 +24,7 @@ namespace godwit::door {
 class QueueReader final : public DoorClient {
  public:
   using DoorClient::DoorClient;
-  ~QueueReader() override { context().budget.hold(held_bytes_, 0); }
+  ~QueueReader() override { budget_.hold(held_bytes_, 0); }
 
   void serve(Connection& caller) override;
   void time_out(Connection& caller) override;
@@ -55,6 +55,7 @@ class QueueReader final : public DoorClient {
   [[nodiscard]] std::string name_of_batch(std::size_t count) const;
   void answer();
 
+  const gateway::Budget budget_ = context().budget;  // A client is destroyed after its door.
   std::deque<Held> held_;
   std::size_t held_bytes_ = 0;
   std::uint64_t session_hash_ = 0;
