@@ -29,11 +29,12 @@ void HttpExchanges::add(HttpConnection::Socket socket) {
   probe_.connection_opened();
   const auto client = clients_.emplace(clients_.end(), std::move(socket), buffers_);
   const std::string& peer = client->peer().name;
+  client->place = client;
   client->number = ++last_number_;
   client->host = hosts_.try_emplace(peer.substr(0, peer.rfind(':'))).first;
   ++client->host->second;
   client->allow(settings_.idle_deadline);
-  asio::co_spawn(thread_.context(), serve(client), asio::detached);
+  asio::co_spawn(thread_.context(), serve(&*client), asio::detached);
 }
 
 // A new connection may be a probe, so it always gets in. Not all clients can be served at once, so
@@ -62,16 +63,16 @@ void HttpExchanges::close_late(std::chrono::steady_clock::time_point now) {
   }
 }
 
-asio::awaitable<void> HttpExchanges::serve(std::list<Client>::iterator client) {
+asio::awaitable<void> HttpExchanges::serve(Client* client) {
   for (bool goes_on = true; goes_on;) {
-    goes_on = co_await serve_one(&*client);
+    goes_on = co_await serve_one(client);
     body_bytes_ -= std::exchange(client->body_bytes, 0);
-    clients_.splice(clients_.end(), clients_, client);
+    clients_.splice(clients_.end(), clients_, client->place);
   }
   if (--client->host->second == 0) {
     hosts_.erase(client->host);
   }
-  clients_.erase(client);
+  clients_.erase(client->place);
   probe_.connection_closed();
 }
 
@@ -90,6 +91,7 @@ asio::awaitable<bool> HttpExchanges::serve_one(Client* client) {
     }
     if (head->has_value()) {
       received.erase(0, (*head)->size);
+      clients_.splice(clients_.end(), clients_, client->place);
       co_return co_await respond(client, **std::move(head));
     }
     if (!co_await read_more(client)) {

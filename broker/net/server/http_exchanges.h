@@ -40,6 +40,7 @@ class HttpExchanges {
   using Hosts = std::map<std::string, std::size_t>;  // This counts the connections of each.
   struct Client : HttpConnection {
     using HttpConnection::HttpConnection;
+    std::list<Client>::iterator place;
     std::uint64_t number = 0;
     Hosts::iterator host;
     std::chrono::steady_clock::time_point deadline;
@@ -50,7 +51,7 @@ class HttpExchanges {
   };
 
   void make_room();
-  asio::awaitable<void> serve(std::list<Client>::iterator client);
+  asio::awaitable<void> serve(Client* client);
   // These return false when the connection must end.
   asio::awaitable<bool> serve_one(Client* client);
   asio::awaitable<bool> respond(Client* client, http::Head head);
@@ -72,7 +73,7 @@ class HttpExchanges {
   std::shared_ptr<const TlsContext> tls_;
   StreamBuffers buffers_{std::size_t{16} << 10U};
   http::DateField date_;
-  std::list<Client> clients_;  // The client whose last request ended last is last.
+  std::list<Client> clients_;  // The client whose request began or ended last is last.
   std::list<Client*> line_;    // These wait for their turn.
   Hosts hosts_;
   std::size_t body_bytes_ = 0;  // This is the sum of all clients.

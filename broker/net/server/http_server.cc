@@ -29,6 +29,7 @@ using AnyAcceptor = asio::basic_socket_acceptor<asio::generic::stream_protocol>;
 
 // Accepting pauses this long after accept() has failed for lack of descriptors.
 constexpr auto kHttpExhaustedPause = std::chrono::milliseconds(100);
+constexpr std::size_t kAcceptsMax = 32;
 constexpr Duration kSweepMax = std::chrono::seconds(1);
 
 }  // namespace
@@ -38,15 +39,19 @@ struct HttpServer::Parts {
         MetricSheet& metrics)
       : service(its_service),
         exchanges(settings, service, std::move(handler), metrics),
+        accepts_max(std::min(settings.connections_max / 8, kAcceptsMax)),
         sweep_period(
             std::min({kSweepMax, settings.idle_deadline / 4, settings.request_deadline / 4})) {}
 
   asio::awaitable<void> accept_from(AnyAcceptor* acceptor);
+  void accept_waiting(AnyAcceptor& acceptor);
   asio::awaitable<void> sweep();
   void close();
 
   ServiceThread& service;
   HttpExchanges exchanges;
+  // A connection is read within three rounds of the thread, before others can take its place.
+  const std::size_t accepts_max;
   const Duration sweep_period;
   asio::steady_timer sweep_timer{service.context()};
   std::deque<AnyAcceptor> acceptors;
@@ -65,10 +70,22 @@ asio::awaitable<void> HttpServer::Parts::accept_from(AnyAcceptor* acceptor) {
     }
     if (!error) {
       exchanges.add(std::move(socket));
+      accept_waiting(*acceptor);
       continue;
     }
     pause.expires_after(kHttpExhaustedPause);
     co_await pause.async_wait(asio::redirect_error(asio::use_awaitable, error));
+  }
+}
+
+// With one connection a round, a probe in a full backlog would wait for thousands of pages.
+void HttpServer::Parts::accept_waiting(AnyAcceptor& acceptor) {
+  asio::error_code error;
+  acceptor.non_blocking(true, error);
+  for (std::size_t count = 0; count < accepts_max && !error; ++count) {
+    if (HttpConnection::Socket socket = acceptor.accept(error); !error) {
+      exchanges.add(std::move(socket));
+    }
   }
 }
 

@@ -20,6 +20,7 @@ using std::chrono::milliseconds;
 using std::chrono::seconds;
 
 constexpr const char* kGet = "GET /page HTTP/1.1\r\nHost: a\r\n\r\n";
+constexpr const char* kProbe = "GET /livez HTTP/1.1\r\nHost: a\r\n\r\n";
 constexpr const char* kGetAndClose = "GET /page HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n";
 
 // Takes bodies of up to 100,000 bytes, and answers only the requests to /api/now.
@@ -69,6 +70,15 @@ class HttpServerTest : public testing::Test {
   }
   void TearDown() override { service_.stop(); }
 
+  // Holds the service thread, so that it finds all requests at once, and counts pages anew.
+  void hold_until(std::promise<void>& are_sent) {
+    service_.post([this, sent = are_sent.get_future().share()] {
+      pages_ = 0;
+      holding_.held.release();
+      sent.wait();
+    });
+    holding_.held.acquire();
+  }
   [[nodiscard]] Peer connect() const { return connect_to("127.0.0.1", port_); }
   // Returns the response to one request on a connection of its own.
   [[nodiscard]] std::string answer_to(std::string_view request) const {
@@ -230,22 +240,51 @@ TEST_F(HttpServerTest, a_probe_does_not_wait_for_all_pages_that_were_asked_for_b
     clients.emplace_back(connect()).send(kGet);
     static_cast<void>(clients.back().receive_some());
   }
-  // All requests arrive while the thread is held.
   std::promise<void> are_sent;
-  service_.post([this, sent = are_sent.get_future().share()] {
-    pages_ = 0;
-    holding_.held.release();
-    sent.wait();
-  });
-  holding_.held.acquire();
+  hold_until(are_sent);
   for (Peer& client : clients) {
-    client.send(&client == &clients.back() ? "GET /livez HTTP/1.1\r\nHost: a\r\n\r\n" : kGet);
+    client.send(&client == &clients.back() ? kProbe : kGet);
   }
   are_sent.set_value();
   for (Peer& client : clients) {
     EXPECT_TRUE(as_text(client.receive_some()).starts_with("HTTP/1.1 200 "));
   }
   EXPECT_LE(pages_before_probe_, 3);
+}
+
+TEST_F(HttpServerTest, a_probe_does_not_wait_for_a_page_for_each_connection_before_it) {
+  start();
+  Peer reader = connect();
+  std::promise<void> are_sent;
+  hold_until(are_sent);
+  std::string pages;
+  for (int count = 0; count < 200; ++count) {
+    pages += kGet;
+  }
+  reader.send(pages);
+  std::vector<Peer> idle;
+  for (int count = 0; count < 90; ++count) {
+    idle.push_back(connect());
+  }
+  Peer prober = connect();
+  prober.send(kProbe);
+  are_sent.set_value();
+  EXPECT_TRUE(as_text(prober.receive_some()).starts_with("HTTP/1.1 200 "));
+  EXPECT_LE(pages_before_probe_, 8);
+}
+
+TEST_F(HttpServerTest, an_idle_connection_gives_way_before_an_older_one_that_sends_a_body) {
+  start({.connections_max = 2});
+  Peer busy = connect();
+  Peer idle = connect();
+  idle.send(kGet);
+  static_cast<void>(idle.receive_some());
+  busy.send(
+      "POST /api/now HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\nContent-Length: 1\r\n\r\n");
+  static_cast<void>(busy.receive_some());
+  EXPECT_TRUE(answer_to(kGetAndClose).starts_with("HTTP/1.1 200 "));
+  busy.send("x");
+  EXPECT_TRUE(as_text(busy.receive_some()).starts_with("HTTP/1.1 200 "));
 }
 
 TEST_F(HttpServerTest, stopping_cuts_open_connections) {
