@@ -108,12 +108,12 @@ class Handshake(WebSocketTest):
 
     def test_development_mode_lets_only_pages_of_this_machine_or_named_ones_connect(self):
         foreign = request(fields=[("Origin", "https://anywhere.example")])
-        self.start_ws('profile = "development"\n')
+        self.start_ws(flags=["--development"])
         self.assertEqual(self.socket().shake_hands(foreign)[0], 403)
         self.assertEqual(self.socket().shake_hands(request(fields=[("Origin", "null")]))[0], 403)
         for own in (request(), request(fields=[("Origin", "http://localhost:5173")])):
             self.assertEqual(self.client(own).connect().reason, 0)
-        self.start_ws('profile = "development"\n', origins="https://anywhere.example")
+        self.start_ws(flags=["--development"], origins="https://anywhere.example")
         self.assertEqual(self.client(foreign).connect().reason, 0)
 
     def test_another_path(self):

@@ -7,9 +7,9 @@ from kit.tls_broker import OPEN
 
 
 class WebSocketTest(BrokerTest):
-    def start_ws(self, config="", **options):
+    def start_ws(self, config="", flags=(), **options):
         listeners = table("listener.ws", **({"bind": "127.0.0.1:0"} | options))
-        self.broker = self.start_broker(config=config + OPEN + listeners, bind=())
+        self.broker = self.start_broker(config=OPEN + config + listeners, flags=flags, bind=())
         self.port = self.broker.ports_of("ws")[0]
         return self.broker
 
