@@ -6,7 +6,9 @@
 #include <map>
 #include <memory>
 #include <utility>
+#include <vector>
 
+#include "base/check.h"
 #include "broker/gateway/gateway.h"
 #include "broker/gateway/local/local_clients.h"
 
@@ -24,19 +26,22 @@ class Gateways {
            LocalClients::Withdraw withdraw)
       : clients_(front, settings.id_key, std::move(withdraw)) {
     for (const auto& [id, make] : settings.makers) {
-      all_.emplace(id, make(clients_, metrics));
+      all_.emplace_back(id, make(clients_, metrics));
     }
   }
 
   [[nodiscard]] LocalClients& clients() { return clients_; }
   [[nodiscard]] Gateway& at(GatewayId id, Instant now) {
+    const auto found = std::ranges::find(all_, id, &Entry::first);
+    CHECK(found != all_.end());
     clients_.set_now(now);
-    return *all_.at(id);
+    return *found->second;
   }
 
   // Call it at most once a turn, before Front::tick, so that no turn goes round in circles.
   void advance(front::Turn& turn) {
-    std::ranges::for_each(all_, [&](const auto& one) { at(one.first, turn.now).advance(); });
+    clients_.set_now(turn.now);
+    std::ranges::for_each(all_, &Gateway::advance, &Entry::second);
     clients_.advance(turn);
   }
   [[nodiscard]] Instant next_deadline() const {
@@ -47,12 +52,14 @@ class Gateways {
     return next;
   }
   void stop(Instant now) {
-    std::ranges::for_each(all_, [&](const auto& one) { at(one.first, now).stop(); });
+    clients_.set_now(now);
+    std::ranges::for_each(all_, &Gateway::stop, &Entry::second);
   }
 
  private:
+  using Entry = std::pair<GatewayId, std::unique_ptr<Gateway>>;
   LocalClients clients_;
-  std::map<GatewayId, std::unique_ptr<Gateway>> all_;  // These are destroyed first.
+  std::vector<Entry> all_;  // These are destroyed first.
 };
 
 }  // namespace godwit::gateway

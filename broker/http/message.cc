@@ -202,13 +202,6 @@ Result<std::vector<Field>, Refusal> parse_fields(std::string_view lines) {
   return fields;
 }
 
-bool names_equal(std::string_view a, std::string_view b) {
-  return std::equal(a.begin(), a.end(), b.begin(), b.end(), [](char x, char y) {
-    const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; };
-    return lower(x) == lower(y);
-  });
-}
-
 const std::string* find_field(const std::vector<Field>& fields, std::string_view name) {
   const auto found = std::find_if(fields.begin(), fields.end(), [&](const Field& field) {
     return names_equal(field.name, name);

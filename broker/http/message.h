@@ -2,6 +2,7 @@
 // not need of RFC 9112 is refused with a status, and the connection then ends.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <optional>
 #include <string>
@@ -60,7 +61,13 @@ struct Refusal {
     std::optional<std::string_view> open_below = {});
 
 // Compares without regard to case, as field names and the words in most field values require.
-[[nodiscard]] bool names_equal(std::string_view a, std::string_view b);
+// It is inline, because most calls end at the sizes.
+[[nodiscard]] inline bool names_equal(std::string_view a, std::string_view b) {
+  const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; };
+  return a.size() == b.size() && std::equal(a.begin(), a.end(), b.begin(), [&](char x, char y) {
+           return x == y || lower(x) == lower(y);
+         });
+}
 // Returns the value of the first field with this name, or null if there is none.
 [[nodiscard]] const std::string* find_field(const std::vector<Field>& fields,
                                             std::string_view name);

@@ -1,6 +1,5 @@
 #include "broker/http/writer.h"
 
-#include <fmt/compile.h>
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -49,9 +48,16 @@ Response response_to(const Refusal& refusal) {
 }
 
 void append_head(std::string& to, const ResponseHead& head) {
-  const auto out = std::back_inserter(to);
-  fmt::format_to(out, FMT_COMPILE("HTTP/1.1 {} {}\r\n{}"), head.status, reason_phrase(head.status),
-                 head.fields);
+  const auto number = [&](std::size_t value) -> std::string& {
+    const fmt::format_int digits(value);
+    return to.append(digits.data(), digits.size());
+  };
+  to += "HTTP/1.1 ";
+  number(head.status)
+      .append(" ")
+      .append(reason_phrase(head.status))
+      .append("\r\n")
+      .append(head.fields);
   if (!head.date.empty()) {
     to.append("Date: ").append(head.date).append("\r\n");
   }
@@ -62,7 +68,8 @@ void append_head(std::string& to, const ResponseHead& head) {
     to.append("Content-Type: ").append(head.content_type).append("\r\n");
   }
   if (head.status != 204 && head.body_bytes) {
-    fmt::format_to(out, FMT_COMPILE("Content-Length: {}\r\n"), *head.body_bytes);
+    to += "Content-Length: ";
+    number(*head.body_bytes) += "\r\n";
   }
   to += head.keep_alive ? "Cache-Control: no-store\r\n\r\n"
                         : "Cache-Control: no-store\r\nConnection: close\r\n\r\n";
@@ -90,19 +97,19 @@ std::string format_response(const Response& response, bool with_body, bool keep_
 
 // RFC 9110 section 5.6.7.
 const std::string& DateField::at(std::uint64_t milliseconds_since_1970) {
-  using namespace std::chrono;
+  namespace chrono = std::chrono;
   if (const std::uint64_t second = milliseconds_since_1970 / 1'000;
       std::exchange(second_, second) != second) {
-    const sys_seconds time{seconds(second)};
-    const year_month_day date(floor<days>(time));
+    const chrono::sys_seconds time{chrono::seconds(second)};
+    const chrono::year_month_day date(chrono::floor<chrono::days>(time));
     const auto name = [](std::string_view names, std::size_t index) {
       return names.substr(3 * index, 3);
     };
-    text_ =
-        fmt::format("{}, {:02} {} {} {:02}:{:02}:{:02} GMT",
-                    name("SunMonTueWedThuFriSat", weekday(date).c_encoding()), unsigned{date.day()},
-                    name("JanFebMarAprMayJunJulAugSepOctNovDec", unsigned{date.month()} - 1),
-                    int{date.year()}, second / 3'600 % 24, second / 60 % 60, second % 60);
+    text_ = fmt::format("{}, {:02} {} {} {:02}:{:02}:{:02} GMT",
+                        name("SunMonTueWedThuFriSat", chrono::weekday(date).c_encoding()),
+                        unsigned{date.day()},
+                        name("JanFebMarAprMayJunJulAugSepOctNovDec", unsigned{date.month()} - 1),
+                        int{date.year()}, second / 3'600 % 24, second / 60 % 60, second % 60);
   }
   return text_;
 }

@@ -123,10 +123,7 @@ void LocalClients::advance(front::Turn& turn) {
   });
 }
 
-void LocalClients::poll(front::Turn& turn) {
-  if (context_.polled.empty()) {
-    return;
-  }
+void LocalClients::poll_all(front::Turn& turn) {
   set_now(turn.now);
   context_.polled.work_off([&](front::ConnectionIndex index) {
     if (LocalClient* client = find(index)) {

@@ -58,7 +58,11 @@ class LocalClients {
     return context_.due.empty() ? next_sweep_ : Instant::min();
   }
   // Looks whether a retained read has ended or a socket has room. It is called before each flush.
-  void poll(front::Turn& turn);
+  void poll(front::Turn& turn) {
+    if (!context_.polled.empty()) {
+      poll_all(turn);
+    }
+  }
 
  private:
   using Shared = std::map<std::string, front::ConnectionIndex, std::less<>>;
@@ -69,6 +73,7 @@ class LocalClients {
 
   [[nodiscard]] const std::string& key_of(const Caller& caller);
   [[nodiscard]] LocalClient* find(front::ConnectionIndex index);
+  void poll_all(front::Turn& turn);
   void remove(front::ConnectionIndex index);
 
   LocalContext context_;
