@@ -112,7 +112,8 @@ Outcome<const Parameter*> parameter_in(const Route& route, Route::Place place,
 
 // `place` is where the route has the parameter, and `is_in_query` where the request has it.
 Outcome<void> read_escaped(const Route& route, Route::Place place, bool is_in_query,
-                           std::string_view name, std::string_view escaped, Json& all) {
+                           const http::Query::value_type& pair, Json& all) {
+  const auto& [name, escaped] = pair;
   const auto parameter = parameter_in(route, place, name);
   if (!parameter) {
     return fail(parameter.error());
@@ -138,14 +139,14 @@ Outcome<void> read_target(const Route& route, std::string_view target, Json& all
     const std::string_view name = wanted[index].substr(1, wanted[index].size() - 2);
     const auto pair = std::ranges::find(query, name, &http::Query::value_type::first);
     const bool is_in_query = given[index] == http::kInQuery && pair != query.end();
-    read = read_escaped(route, Route::Place::kPath, is_in_query, name,
-                        is_in_query ? pair->second : given[index], all);
+    read = read_escaped(route, Route::Place::kPath, is_in_query,
+                        {name, is_in_query ? pair->second : given[index]}, all);
     if (is_in_query) {
       query.erase(pair);
     }
   }
-  for (const auto& [name, escaped] : query) {
-    read = read ? read_escaped(route, Route::Place::kQuery, true, name, escaped, all) : read;
+  for (const auto& pair : query) {
+    read = read ? read_escaped(route, Route::Place::kQuery, true, pair, all) : read;
   }
   return read;
 }

@@ -42,7 +42,7 @@ void keep_session(client::ClientSettings& settings, std::uint32_t seconds) {
 }
 
 template <class Client>
-Result<Responder*, Problem> log_in(const gateway::Caller& caller, client::ClientSettings settings,
+Result<Responder*, Problem> log_in(const gateway::Caller& caller, client::ClientSettings&& settings,
                                    Context& context) {
   const auto made = context.clients.log_in(
       caller, std::move(settings),
