@@ -48,7 +48,7 @@ metadata:
     app.kubernetes.io/name: godwit
     app.kubernetes.io/part-of: godwit
 spec:
-  # A list has to be continued at the node that began it.
+  # A list goes on faster at the node that began it, and with version 0.2.0 only there.
   sessionAffinity: ClientIP
   selector:
     app: "godwit"
