@@ -86,6 +86,7 @@ struct ServerIdentity {
   records::ShardTime wall_at_start;
   Instant started;
   std::uint32_t level = 1;  // The feature level that the store is marked with; it only rises.
+  bool is_edge = false;     // The node has no disk, and only outlines of the shards.
 };
 
 // A shard without a replica on this node has a Raft core with this id. No message is addressed to
