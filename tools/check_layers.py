@@ -182,9 +182,10 @@ IMPURE_CALLS = (
 # These files of pure rooms may use the operating system. Each value gives the reason.
 PURE_EXCEPTIONS = {
     "base/containers/huge_pages.cc": "asks for memory, of which nobody sees more than the time it takes",
-    "base/threads/mailbox.h": "the one place where threads meet",
+    "base/threads/mailbox.h": "where threads hand each other work",
     "base/threads/runner.h": "owns threads",
     "base/threads/runner.cc": "owns threads",
+    "broker/routing/process_routes.cc": "locks the one table that all I/O threads read",
 }
 
 # Headers that belong to exactly one file.

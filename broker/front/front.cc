@@ -14,7 +14,10 @@ namespace godwit::front {
 
 Front::Front(const FrontSettings& settings, const std::shared_ptr<const access::Policy>& policy,
              Random& random, MetricSheet& metrics, const Log& log, Instant now)
-    : parts_(std::make_unique<Parts>(settings, policy, random, metrics, log, now)) {}
+    : parts_(std::make_unique<Parts>(settings, policy, random, metrics, log, now)) {
+  CHECK(settings.shards.routes != nullptr);
+  parts_->probe.share(*settings.shards.routes);
+}
 
 Front::~Front() {
   // Write buffers do not know the slab that their chunks came from.
@@ -191,7 +194,15 @@ void Front::know_route(const records::RouteTold& route) {
   if (planted(Mutant::kRoutesUnknownAtStart)) {
     return;
   }
-  if (mqtt::TopicFilter::from_checked(route.filter).is_shared() && !parts_->link.is_clustered()) {
+  const auto filter = mqtt::TopicFilter::from_checked(route.filter);
+  if (!filter.is_shared()) {
+    if (parts_->settings.self == ThreadIndex(0)) {  // It loads the table for all fronts.
+      routing::ProcessRoutes::Writing(*parts_->settings.shards.routes)
+          .table()
+          .add(route.tenant, filter, routing::Destination::of(route.shard), route.generation);
+      parts_->probe.show_routes();
+    }
+  } else if (!parts_->link.is_clustered()) {
     parts_->groups.durable_member(route, true);
   } else {
     take_answer(*parts_, route, Instant());

@@ -96,7 +96,7 @@ struct Front::Parts {
   ClientEvents events;
 
   routing::TopicIndex index;
-  routing::RouteTable routes;  // Routes to the other fronts and to shards.
+  routing::RouteTable routes;  // Routes to the other fronts and to shared groups.
   ConnectionTable connections;
   SessionTable sessions;
   ClientRegistry registry;

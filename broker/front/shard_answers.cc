@@ -275,6 +275,9 @@ struct TakeAnswer {
       parts.durable.deliver(delivered, now);
     }
   }
+  // Sweeps, and routes that are not of shared groups, are in the table of the process already. Only
+  // the first front hears of them.
+  void operator()(const records::RoutesSwept& /*swept*/) const { parts.probe.show_routes(); }
   void operator()(const records::RouteTold& told) const {
     const auto filter = mqtt::TopicFilter::from_checked(told.filter);
     if (filter.is_shared() && parts.link.is_clustered()) {
@@ -284,17 +287,14 @@ struct TakeAnswer {
     } else if (filter.is_shared()) {
       parts.groups.durable_member(told, false);
     } else {
-      change_route(parts, told, routing::Destination::of(told.shard));
+      parts.probe.show_routes();
     }
   }
   void operator()(const records::NodeRouteTold& told) const {
     const records::NodeRoute& route = told.route;
     const auto filter = mqtt::TopicFilter::from_checked(route.filter);
     if (!filter.is_shared()) {
-      // Local clients are reached through the routes between threads.
-      if (told.node != parts.settings.shards.node) {
-        change_route(parts, route, routing::Destination::of(told.node, route.takes_all));
-      }
+      parts.probe.show_routes();
       return;
     }
     const std::uint64_t group = SharedSubscriptions::group_of(route.tenant, filter, parts.settings);

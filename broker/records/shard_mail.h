@@ -188,12 +188,21 @@ struct Delivered {
   std::chrono::milliseconds age{};
 };
 // A persistent session of this shard has added or removed a subscription at QoS 1 or 2. Every
-// thread gets this answer.
+// thread gets the route of a shared group. ShardTurn puts other routes into the process's table.
 struct RouteTold {
   ShardId shard;
   TenantId tenant;
   std::string filter;
   bool add = true;
+  std::uint32_t generation = 0;  // See RoutesSwept.
+};
+
+// All routes of a shard or of another node were told anew under this generation, so those of
+// earlier generations end. Routes of shared groups have no generation, and are removed one by one.
+struct RoutesSwept {
+  Destination of;
+  std::uint32_t generation = 0;
+  std::uint32_t first = 0;  // Generations before this one stay. This ends an unfinished one alone.
 };
 // A shard in a cluster now stores this record as its topic's retained message; an empty payload
 // means that the topic has none any more. The topic's home gets this answer (home_of).
@@ -206,6 +215,7 @@ struct RetainedTold {
 struct NodeRouteTold {
   NodeId node;
   NodeRoute route;
+  std::uint32_t generation = 0;
 };
 // Says when the leases of a front in a cluster expire for this shard unless they are renewed. Every
 // thread gets this answer about twice a second.
@@ -264,7 +274,7 @@ struct WillToMatch {
 
 using Answer = std::variant<Done, Refused, Told, Delivered, RouteTold, RetainedTold, NodeRouteTold,
                             RoutesTold, LeaseState, NodeNamed, MoveClients, ForNode, WillToMatch,
-                            ConnectionLost, PiecesAllowed>;
+                            ConnectionLost, PiecesAllowed, RoutesSwept>;
 
 // Returns the thread that holds the retained messages of a shard's topics in memory.
 [[nodiscard]] constexpr ThreadIndex home_of(ShardId shard, std::uint16_t thread_count) {

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <map>
+#include <span>
+#include <tuple>
 #include <utility>
 
 #include "broker/routing/fingerprints/fingerprint_table.h"
@@ -14,73 +16,135 @@ namespace {
 
 constexpr std::size_t kShapesMax = 64;
 
-struct Before {
-  bool operator()(const Destination& a, const Destination& b) const {
-    return std::pair(a.kind, a.number) < std::pair(b.kind, b.number);
-  }
-};
-
 }  // namespace
 
-// There are few destinations (threads, nodes, shards, groups) and many filters, so filters refer to
-// destinations by small numbers.
-class RouteTable::State {
- public:
-  explicit State(const HashKey& key) : levels_(key), others_(key) {}
+// A lookup writes only here.
+struct alignas(64) RouteTable::Scratch {
+  using Number = FingerprintTable::Number;
+  struct Seen {
+    Destination destination;   // A copy, so that a cached result needs nothing of the table.
+    std::uint64_t search = 0;  // The last search that found this destination.
+  };
 
-  bool add(TenantId tenant, mqtt::TopicFilter filter, const Destination& destination) {
-    ++changes_;
-    const Number number = number_of(destination);
-    const bool is_first = add(tenant, filter, number);
-    slots_[number].filters += is_first ? 1 : 0;
-    return is_first;
+  explicit Scratch(const HashKey& key) : levels(key) {}
+
+  bool recall(TenantId tenant, mqtt::TopicName topic, std::uint64_t version,
+              std::vector<Destination>& out) const {
+    const auto answer = memo.find(tenant, topic.text(), version);
+    if (answer) {
+      append(*answer, out);
+    }
+    return answer.has_value();
+  }
+  void append(std::span<const Number> numbers, std::vector<Destination>& out) const {
+    for (const Number number : numbers) {
+      out.push_back(seen[number].destination);
+    }
   }
 
-  bool remove(TenantId tenant, mqtt::TopicFilter filter, const Destination& destination) {
-    const auto known = numbers_.find(destination);
+  MatchMemo<Number, 16> memo;
+  std::vector<Seen> seen;  // Indexed by number.
+  std::uint64_t search = 0;
+  LevelFingerprints levels;
+  std::vector<std::uint64_t> looks;
+  FilterTree::Walk walk;
+  std::vector<Number> found;
+};
+
+// There are few destinations (threads, nodes, shards, groups) and many filters, so filters refer to
+// destinations by small numbers. Each generation of a destination has its own number.
+class RouteTable::State {
+ public:
+  explicit State(const HashKey& key) : own_(key), key_(key), others_(key) {}
+
+  bool add(TenantId tenant, mqtt::TopicFilter filter, const Destination& destination,
+           std::uint32_t generation) {
+    const Number number = number_of(destination, generation);
+    if (!add(tenant, filter, number)) {
+      return false;
+    }
+    ++version_;
+    ++slots_[number].filters;
+    return true;
+  }
+
+  bool remove(TenantId tenant, mqtt::TopicFilter filter, const Destination& destination,
+              std::uint32_t generation) {
+    const auto known = numbers_.find(name_of(destination, generation));
     if (known == numbers_.end() || !remove(tenant, filter, known->second)) {
       return false;
     }
-    ++changes_;
+    ++version_;
     if (--slots_[known->second].filters == 0) {
-      free_.push_back(known->second);
-      numbers_.erase(known);
+      release(known);
     }
     return true;
   }
 
-  void lookup(TenantId tenant, mqtt::TopicName topic, std::vector<Destination>& out) {
-    if (empty()) {
-      return;
-    }
-    auto answer = memo_.find(tenant, topic.text(), changes_);
-    if (!answer) {
-      search(tenant, topic);
-      memo_.keep(tenant, topic.text(), changes_, found_);
-      answer = found_;
-    }
-    for (const Number number : *answer) {
-      out.push_back(slots_[number].destination);
+  void sweep(const Destination& destination, std::uint32_t first, std::uint32_t end) {
+    auto at = numbers_.lower_bound(name_of(destination, first));
+    while (at != numbers_.end() && at->first < name_of(destination, end)) {
+      const Number number = at->second;
+      prints_.remove_all(number, std::exchange(slots_[number].filters, 0));
+      others_.erase_all(number);
+      for (Used& used : shapes_) {
+        used.filters.erase(number);
+      }
+      drop_unused_shapes();
+      release(at++);
+      ++version_;
     }
   }
 
-  [[nodiscard]] bool empty() const { return prints_.size() == 0 && others_.size() == 0; }
+  void lookup(TenantId tenant, mqtt::TopicName topic, std::vector<Destination>& out) {
+    if (!empty() && !own_.recall(tenant, topic, version_, out)) {
+      search(tenant, topic, own_, out);
+    }
+  }
+
+  void search(TenantId tenant, mqtt::TopicName topic, Scratch& scratch,
+              std::vector<Destination>& out) const {
+    ++scratch.search;
+    scratch.found.clear();
+    scratch.seen.resize(slots_.size());
+    search_prints(tenant, topic, scratch);
+    if (others_.size() > 0) {
+      others_.walk(tenant, topic, scratch.walk);
+      for (const NodeIndex node : scratch.walk.hits) {
+        for (const Entry entry : others_.entries(node)) {
+          found(entry.key, scratch);
+        }
+      }
+    }
+    scratch.memo.keep(tenant, topic.text(), version_, scratch.found);
+    scratch.append(scratch.found, out);
+  }
+
+  [[nodiscard]] bool empty() const { return numbers_.empty(); }
   [[nodiscard]] std::size_t bytes() const { return prints_.bytes() + others_.bytes(); }
+  [[nodiscard]] std::uint64_t version() const { return version_; }
+  [[nodiscard]] const HashKey& key() const { return key_; }
 
  private:
   using Number = FingerprintTable::Number;
+  using Name = std::tuple<Destination::Kind, std::uint64_t, std::uint32_t>;
+  using Numbers = std::map<Name, Number>;
   struct Slot {
     Destination destination;
-    std::size_t filters = 0;   // Number of filters that use this destination; 0 means free.
-    std::uint64_t search = 0;  // The last search that found this destination.
+    std::size_t filters = 0;  // Number of filters that use this slot; 0 means free.
+    Number oldest = 0;  // The destination's oldest generation, which stands for all in a result.
   };
   struct Used {
     Shape shape;
-    std::size_t filters = 0;
+    std::map<Number, std::size_t> filters;  // By slot, because a print does not show its shape.
   };
 
-  Number number_of(const Destination& destination) {
-    const auto [at, is_new] = numbers_.try_emplace(destination, 0);
+  static Name name_of(const Destination& destination, std::uint32_t generation) {
+    return {destination.kind, destination.number, generation};
+  }
+
+  Number number_of(const Destination& destination, std::uint32_t generation) {
+    const auto [at, is_new] = numbers_.try_emplace(name_of(destination, generation), 0);
     if (is_new) {
       if (free_.empty()) {
         free_.push_back(static_cast<Number>(slots_.size()));
@@ -89,32 +153,51 @@ class RouteTable::State {
       at->second = free_.back();
       free_.pop_back();
       slots_[at->second].destination = destination;
+      note_oldest(destination);
     }
     return at->second;
   }
 
-  // Returns null if filters of this shape go to others_. Exact filters need no entry in shapes_,
-  // because only one exact shape fits a topic: the one with the topic's length.
-  Used* find(const Shape& shape) {
-    if (shape.is_exact()) {
-      return &exact_;
+  void release(Numbers::iterator at) {
+    free_.push_back(at->second);
+    numbers_.erase(at);
+    note_oldest(slots_[free_.back()].destination);
+  }
+
+  void note_oldest(const Destination& destination) {
+    const auto oldest = numbers_.lower_bound(name_of(destination, 0));
+    const auto end = numbers_.upper_bound(name_of(destination, UINT32_MAX));
+    for (auto at = oldest; at != end; ++at) {
+      slots_[at->second].oldest = oldest->second;
     }
-    const auto known = std::ranges::find(shapes_, shape, &Used::shape);
+  }
+
+  // Exact filters need no entry in shapes_, because only one exact shape fits a topic: the one with
+  // the topic's length. Other filters without an entry go to others_.
+  Used* find(const Shape& shape) {
+    const auto known =
+        shape.is_exact() ? shapes_.end() : std::ranges::find(shapes_, shape, &Used::shape);
     return known == shapes_.end() ? nullptr : &*known;
+  }
+
+  void drop_unused_shapes() {
+    std::erase_if(shapes_, [](const Used& used) { return used.filters.empty(); });
   }
 
   bool add(TenantId tenant, mqtt::TopicFilter filter, Number number) {
     const Shape shape = shape_of(filter);
     Used* used = find(shape);
-    if (used == nullptr && shapes_.size() < kShapesMax && !shape.too_deep) {
-      used = &shapes_.emplace_back(Used{shape});
+    if (used == nullptr && !shape.is_exact()) {
+      if (shapes_.size() == kShapesMax || shape.too_deep) {
+        return add_to_others(tenant, filter, number);
+      }
+      used = &shapes_.emplace_back(Used{shape, {}});
     }
-    if (used == nullptr) {
-      return add_to_others(tenant, filter, number);
+    own_.levels.read(tenant, filter, shape);
+    const bool is_first = prints_.add(own_.levels.print(shape), number);
+    if (is_first && used != nullptr) {
+      ++used->filters[number];
     }
-    levels_.read(tenant, filter, shape);
-    const bool is_first = prints_.add(levels_.print(shape), number);
-    used->filters += is_first ? 1 : 0;
     return is_first;
   }
 
@@ -129,13 +212,13 @@ class RouteTable::State {
   // Returns true if this was the destination's last reference to the filter.
   bool remove(TenantId tenant, mqtt::TopicFilter filter, Number number) {
     const Shape shape = shape_of(filter);
-    if (Used* used = find(shape)) {
-      levels_.read(tenant, filter, shape);
-      switch (prints_.remove(levels_.print(shape), number)) {
+    if (Used* used = find(shape); used != nullptr || shape.is_exact()) {
+      own_.levels.read(tenant, filter, shape);
+      switch (prints_.remove(own_.levels.print(shape), number)) {
         case FingerprintTable::Removed::kLast:
-          if (--used->filters == 0 && used != &exact_) {
-            std::swap(*used, shapes_.back());
-            shapes_.pop_back();
+          if (used != nullptr && --used->filters[number] == 0) {
+            used->filters.erase(number);
+            drop_unused_shapes();
           }
           return true;
         case FingerprintTable::Removed::kOneOfSeveral:
@@ -152,71 +235,76 @@ class RouteTable::State {
     return others_.erase(node, number);
   }
 
-  void search(TenantId tenant, mqtt::TopicName topic) {
-    ++search_;
-    found_.clear();
-    levels_.read(tenant, topic);
-    looks_.clear();
-    look(Shape{.length = levels_.length()});
+  void search_prints(TenantId tenant, mqtt::TopicName topic, Scratch& scratch) const {
+    scratch.levels.read(tenant, topic);
+    scratch.looks.clear();
+    look(Shape{.length = scratch.levels.length()}, scratch);
     for (const Used& used : shapes_) {
       // MQTT-4.7.2-1
       const bool begins_with_wildcard = (used.shape.plus & 1U) != 0 || used.shape.length == 0;
-      if (levels_.fits(used.shape) && !(topic.begins_with_dollar() && begins_with_wildcard)) {
-        look(used.shape);
+      if (scratch.levels.fits(used.shape) &&
+          !(topic.begins_with_dollar() && begins_with_wildcard)) {
+        look(used.shape, scratch);
       }
     }
-    for (const std::uint64_t print : looks_) {
-      prints_.for_each(print, [this](Number number) { found(number); });
-    }
-    if (others_.size() > 0) {
-      for (const NodeIndex node : others_.match(tenant, topic)) {
-        for (const Entry entry : others_.entries(node)) {
-          found(entry.key);
-        }
-      }
+    for (const std::uint64_t print : scratch.looks) {
+      prints_.for_each(print, [&](Number number) { found(number, scratch); });
     }
   }
 
-  void look(const Shape& shape) {
-    looks_.push_back(levels_.print(shape));
-    prints_.prefetch(looks_.back());
+  void look(const Shape& shape, Scratch& scratch) const {
+    scratch.looks.push_back(scratch.levels.print(shape));
+    prints_.prefetch(scratch.looks.back());
   }
 
-  void found(Number number) {
-    if (std::exchange(slots_[number].search, search_) != search_) {
-      found_.push_back(number);
+  void found(Number number, Scratch& scratch) const {
+    const Slot& slot = slots_[number];
+    if (Scratch::Seen& seen = scratch.seen[slot.oldest]; seen.search != scratch.search) {
+      seen = {slot.destination, scratch.search};
+      scratch.found.push_back(slot.oldest);
     }
   }
 
-  LevelFingerprints levels_;
+  Scratch own_;  // For changes and for `lookup`.
+  HashKey key_;
   FingerprintTable prints_;
   std::vector<Used> shapes_;
-  Used exact_;
   FilterTree others_;
 
-  std::map<Destination, Number, Before> numbers_;
+  Numbers numbers_;
   std::vector<Slot> slots_;
   std::vector<Number> free_;
-
-  std::uint64_t changes_ = 0;
-  MatchMemo<Number, 16> memo_;
-
-  // Scratch space of a search.
-  std::uint64_t search_ = 0;
-  std::vector<std::uint64_t> looks_;
-  std::vector<Number> found_;
+  std::uint64_t version_ = 0;
 };
+
+RouteTable::Reader::Reader(const RouteTable& table)
+    : table_(table.state_.get()), scratch_(std::make_unique<Scratch>(table_->key())) {}
+RouteTable::Reader::~Reader() = default;
+
+bool RouteTable::Reader::recall(TenantId tenant, mqtt::TopicName topic, std::uint64_t version,
+                                std::vector<Destination>& out) const {
+  return scratch_->recall(tenant, topic, version, out);
+}
+void RouteTable::Reader::search(TenantId tenant, mqtt::TopicName topic,
+                                std::vector<Destination>& out) {
+  table_->search(tenant, topic, *scratch_, out);
+}
 
 RouteTable::RouteTable(HashKey key) : state_(std::make_unique<State>(key)) {}
 RouteTable::RouteTable(RouteTable&&) noexcept = default;
 RouteTable& RouteTable::operator=(RouteTable&&) noexcept = default;
 RouteTable::~RouteTable() = default;
 
-bool RouteTable::add(TenantId tenant, mqtt::TopicFilter filter, Destination destination) {
-  return state_->add(tenant, filter, destination);
+bool RouteTable::add(TenantId tenant, mqtt::TopicFilter filter, Destination destination,
+                     std::uint32_t generation) {
+  return state_->add(tenant, filter, destination, generation);
 }
-bool RouteTable::remove(TenantId tenant, mqtt::TopicFilter filter, Destination destination) {
-  return state_->remove(tenant, filter, destination);
+bool RouteTable::remove(TenantId tenant, mqtt::TopicFilter filter, Destination destination,
+                        std::uint32_t generation) {
+  return state_->remove(tenant, filter, destination, generation);
+}
+void RouteTable::sweep(Destination destination, std::uint32_t first, std::uint32_t end) {
+  state_->sweep(destination, first, end);
 }
 void RouteTable::lookup(TenantId tenant, mqtt::TopicName topic,
                         std::vector<Destination>& out) const {
@@ -224,5 +312,6 @@ void RouteTable::lookup(TenantId tenant, mqtt::TopicName topic,
 }
 bool RouteTable::empty() const { return state_->empty(); }
 std::size_t RouteTable::bytes() const { return state_->bytes(); }
+std::uint64_t RouteTable::version() const { return state_->version(); }
 
 }  // namespace godwit::routing

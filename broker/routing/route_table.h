@@ -10,7 +10,7 @@
 // never causes a wrong delivery. A missing destination would lose messages and must not occur
 // (P-1).
 //
-// The class is pure and single-threaded. Each reader has its own table and needs no lock.
+// The class is pure and has no lock. process_routes.h lets several threads use one table.
 #pragma once
 
 #include <cstddef>
@@ -52,17 +52,44 @@ struct Destination {
 };
 
 class RouteTable {
+  class State;
+  struct Scratch;
+
  public:
+  // A Reader has the scratch space and the cached results of one thread. Several readers may search
+  // at once while the table does not change. The table must outlive them.
+  class Reader {
+   public:
+    explicit Reader(const RouteTable& table);
+    ~Reader();
+
+    // Appends the cached result for this version of the table, or returns false. It does not touch
+    // the table.
+    bool recall(TenantId tenant, mqtt::TopicName topic, std::uint64_t version,
+                std::vector<Destination>& out) const;
+    // Appends each interested destination once, and caches the result.
+    void search(TenantId tenant, mqtt::TopicName topic, std::vector<Destination>& out);
+
+   private:
+    const State* table_;
+    std::unique_ptr<Scratch> scratch_;
+  };
+
   explicit RouteTable(HashKey key);
   RouteTable(RouteTable&&) noexcept;
   RouteTable& operator=(RouteTable&&) noexcept;
   ~RouteTable();
 
   // A destination's interest in a filter is reference-counted: it ends after as many removes as
-  // adds. Returns true if this is the first reference.
-  bool add(TenantId tenant, mqtt::TopicFilter filter, Destination destination);
+  // adds. Each generation counts apart. Returns true if this is the first reference.
+  bool add(TenantId tenant, mqtt::TopicFilter filter, Destination destination,
+           std::uint32_t generation = 0);
   // Returns true if this was the last reference.
-  bool remove(TenantId tenant, mqtt::TopicFilter filter, Destination destination);
+  bool remove(TenantId tenant, mqtt::TopicFilter filter, Destination destination,
+              std::uint32_t generation = 0);
+  // Removes the destination's routes of the generations from `first` to before `end`. It passes
+  // over the table once for each of them that has routes.
+  void sweep(Destination destination, std::uint32_t first, std::uint32_t end);
 
   // Appends each interested destination once.
   void lookup(TenantId tenant, mqtt::TopicName topic, std::vector<Destination>& out) const;
@@ -71,9 +98,10 @@ class RouteTable {
   [[nodiscard]] bool empty() const;
   // Returns the approximate memory use.
   [[nodiscard]] std::size_t bytes() const;
+  // The version rises whenever the result of a lookup may change.
+  [[nodiscard]] std::uint64_t version() const;
 
  private:
-  class State;
   std::unique_ptr<State> state_;
 };
 

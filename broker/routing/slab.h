@@ -53,6 +53,8 @@ class Slab {
   [[nodiscard]] const Item& operator[](Index index) const {
     return (*blocks_[index.value() / kBlockItems])[index.value() % kBlockItems];
   }
+  // Every number that was ever assigned is below this one. Free items are in their default state.
+  [[nodiscard]] std::size_t end() const { return end_; }
 
  private:
   static constexpr std::size_t kBlockItems = 256;

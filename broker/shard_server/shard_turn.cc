@@ -18,7 +18,73 @@ bool must_not_be_overtaken(const Answers::One& one) {
                                       std::holds_alternative<records::RetainedTold>(one.answer));
 }
 
+bool is_for_the_table(const Answer& answer) {
+  if (const auto* told = std::get_if<RouteTold>(&answer)) {
+    return !mqtt::TopicFilter::from_checked(told->filter).is_shared();
+  }
+  if (const auto* told = std::get_if<records::NodeRouteTold>(&answer)) {
+    return !mqtt::TopicFilter::from_checked(told->route.filter).is_shared();
+  }
+  return std::holds_alternative<records::RoutesSwept>(answer);
+}
+
+template <class Change>
+void change_table(routing::RouteTable& table, const Change& change,
+                  routing::Destination destination, std::uint32_t generation) {
+  const auto filter = mqtt::TopicFilter::from_checked(change.filter);
+  if (change.add) {
+    table.add(change.tenant, filter, destination, generation);
+  } else {
+    table.remove(change.tenant, filter, destination, generation);
+  }
+}
+
+void sweep_table(routing::RouteTable& table, const records::RoutesSwept& swept) {
+  if (const auto* shard = std::get_if<ShardId>(&swept.of)) {
+    table.sweep(routing::Destination::of(*shard), swept.first, swept.generation);
+    return;
+  }
+  for (const bool takes_all : {false, true}) {
+    table.sweep(routing::Destination::of(std::get<NodeId>(swept.of), takes_all), swept.first,
+                swept.generation);
+  }
+}
+
+void write_table(routing::ProcessRoutes& routes, const Answers& answers) {
+  routing::ProcessRoutes::Writing writing(routes);
+  for (const Answers::One& one : answers.all) {
+    if (!is_for_the_table(one.answer)) {
+      continue;
+    }
+    if (const auto* route = std::get_if<RouteTold>(&one.answer)) {
+      change_table(writing.table(), *route, routing::Destination::of(route->shard),
+                   route->generation);
+    } else if (const auto* told = std::get_if<records::NodeRouteTold>(&one.answer)) {
+      change_table(writing.table(), told->route,
+                   routing::Destination::of(told->node, told->route.takes_all), told->generation);
+    } else {
+      sweep_table(writing.table(), std::get<records::RoutesSwept>(one.answer));
+    }
+  }
+}
+
 }  // namespace
+
+ShardTurn::ShardTurn(ShardServer& server, TurnOutput& output, std::uint16_t front_count)
+    : server_(&server),
+      output_(&output),
+      routes_(std::make_unique<routing::ProcessRoutes>(server.shards().identity().hash_key,
+                                                       front_count)),
+      answers_(front_count) {}
+
+void ShardTurn::apply_routes(Answers& answers) {
+  if (answers_.size() > 1) {
+    std::erase_if(answers.all, [](const Answers::One& one) {
+      return one.to != ThreadIndex(0) && is_for_the_table(one.answer);
+    });
+  }
+  write_table(*routes_, answers);
+}
 
 void ShardTurn::run() {
   server_->turn();
@@ -41,6 +107,7 @@ void ShardTurn::answer_fronts(Answers answers) {
   if (answers.all.empty()) {
     return;
   }
+  apply_routes(answers);
   for (const bool goes_first : {true, false}) {
     if (goes_first && answers_.size() == 1) {
       continue;

@@ -9,8 +9,10 @@
 
 #include <atomic>
 #include <cstdint>
+#include <memory>
 #include <vector>
 
+#include "broker/routing/process_routes.h"
 #include "broker/shard_server/server/shard_server.h"
 
 namespace godwit::shard_server {
@@ -31,8 +33,14 @@ class ShardTurn {
   static constexpr Duration kWatchInterval = std::chrono::milliseconds(100);
 
   // The shard server and the output must outlive this object.
-  ShardTurn(ShardServer& server, TurnOutput& output, std::uint16_t front_count)
-      : server_(&server), output_(&output), answers_(front_count) {}
+  ShardTurn(ShardServer& server, TurnOutput& output, std::uint16_t front_count);
+
+  // Returns the routes to shards and other nodes, which all fronts read.
+  [[nodiscard]] routing::ProcessRoutes& routes() const { return *routes_; }
+  // Applies the routes and sweeps among the answers to `routes`, except for the routes of shared
+  // groups. Only the first front keeps its copy of these answers. `run` does this before any front
+  // gets an answer, and so must a caller that takes answers from the shard server itself.
+  void apply_routes(Answers& answers);
 
   // The caller has handed something to the shard server.
   void note_input() { due_ = Instant::min(); }
@@ -53,6 +61,7 @@ class ShardTurn {
 
   ShardServer* server_;
   TurnOutput* output_;
+  std::unique_ptr<routing::ProcessRoutes> routes_;
   Instant due_ = Instant::min();
   std::atomic<Instant> late_from_ = kNever;
   std::vector<std::vector<Answer>> answers_;  // Answers to send, indexed by front.

@@ -33,7 +33,8 @@ FrontWorld::FrontWorld(const WorldOptions& options)
         .is_clustered = options.process != nullptr && options.process->disk.is_clustered(),
         .is_in_memory = options.is_in_memory,
         .placement_key = {3, 4},
-        .space_is_low = options.space_is_low};
+        .space_is_low = options.space_is_low,
+        .routes = &shards_->kit().routes()};
     const front::FrontSettings settings{.self = ThreadIndex(i),
                                         .thread_count = options.thread_count,
                                         .hash_key = {1, 2},

@@ -252,6 +252,7 @@ void NodeKit::answer(ThreadIndex front, std::vector<Answer>& answers) {
 // A shard server refuses some requests at once, and a test need not run a turn to see that.
 std::vector<Answers::One> NodeKit::answers() {
   Answers since_turn = server_->take_answers();
+  turn_->apply_routes(since_turn);
   move_behind(answers_, since_turn.all);
   return std::exchange(answers_, {});
 }

@@ -114,6 +114,7 @@ class NodeKit final : public Clock, public Random, private TurnOutput {
   [[nodiscard]] ShardServer& server() { return *server_; }
   [[nodiscard]] std::vector<Answers::One> answers();
   [[nodiscard]] ToPeers take_to_peers() { return std::exchange(to_peers_, {}); }
+  [[nodiscard]] routing::ProcessRoutes& routes() { return turn_->routes(); }
   [[nodiscard]] Instant late_from() const { return turn_->late_from(); }
   [[nodiscard]] const std::string& problem() const { return problem_; }
   // Returns why a node of a cluster has refused to start with its disk.

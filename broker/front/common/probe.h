@@ -14,6 +14,7 @@
 #include "base/telemetry/metrics.h"
 #include "broker/mqtt/types/reason_code.h"
 #include "broker/mqtt/types/types.h"
+#include "broker/routing/process_routes.h"
 #include "broker/session/tracing/traces.h"
 
 namespace godwit::front {
@@ -117,11 +118,20 @@ class FrontProbe {
     }
   }
 
+  // The routes of the process count once. Every front has an equal part in `memory_bytes`, and one
+  // front shows all of them in its gauge.
+  void share(const routing::ProcessRoutes& routes) { routes_ = &routes; }
+  void show_routes() {
+    const auto bytes = static_cast<std::int64_t>(routes_->bytes());
+    subscription_bytes_changed(bytes - std::exchange(route_bytes_shown_, bytes));
+  }
+
   [[nodiscard]] std::size_t memory_bytes() const {
-    return static_cast<std::size_t>(queued_bytes_->read() + in_flight_bytes_->read() +
-                                    write_buffer_bytes_->read() + alias_bytes_->read() +
-                                    retained_bytes_->read() + retained_read_bytes_->read() +
-                                    subscription_bytes_->read() + waiting_fanout_bytes_->read());
+    return static_cast<std::size_t>(
+               queued_bytes_->read() + in_flight_bytes_->read() + write_buffer_bytes_->read() +
+               alias_bytes_->read() + retained_bytes_->read() + retained_read_bytes_->read() +
+               subscription_bytes_->read() + waiting_fanout_bytes_->read() - route_bytes_shown_) +
+           (routes_ == nullptr ? 0 : routes_->bytes_per_reader());
   }
 
  private:
@@ -160,6 +170,8 @@ class FrontProbe {
   // Each named reason code that can end a connection has a row; the rest share the row "unknown".
   std::array<Metric*, 256> closed_{};
   std::array<Metric*, 256> refused_{};
+  const routing::ProcessRoutes* routes_ = nullptr;
+  std::int64_t route_bytes_shown_ = 0;
 };
 
 }  // namespace godwit::front

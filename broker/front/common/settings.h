@@ -17,6 +17,7 @@
 #include "broker/front/common/offers.h"
 #include "broker/front/common/queue_rules.h"
 #include "broker/records/shard_mail.h"
+#include "broker/routing/process_routes.h"
 #include "broker/routing/retained/retained_store.h"
 #include "broker/routing/shared_group.h"
 #include "broker/session/limits.h"
@@ -64,6 +65,8 @@ struct ShardSettings {
   const std::atomic<bool>* space_is_low = nullptr;
   // The memory used by sessions in shards and their subscriptions. Null means it is not counted.
   const Metric* session_bytes = nullptr;
+  // The routes to shards and other nodes. They are required, and outlive the front.
+  routing::ProcessRoutes* routes = nullptr;
 
   [[nodiscard]] bool is_too_large(std::size_t payload_bytes, std::size_t other_bytes) const {
     return payload_bytes + other_bytes > record_bytes_max &&

@@ -7,9 +7,16 @@
 
 namespace godwit::front {
 
+// The two tables have no destination in common.
+void Forwarding::look_up(TenantId tenant, mqtt::TopicName topic,
+                         std::vector<routing::Destination>& out) const {
+  needs_.routes.lookup(tenant, topic, out);
+  needs_.settings.shards.routes->lookup(needs_.settings.self, tenant, topic, out);
+}
+
 bool Forwarding::goes_to_a_shard(TenantId tenant, mqtt::TopicName topic) const {
   std::vector<routing::Destination> all;
-  needs_.routes.lookup(tenant, topic, all);
+  look_up(tenant, topic, all);
   return std::ranges::any_of(all, [](const routing::Destination& one) {
     return one.kind == routing::Destination::Kind::kShard ||
            one.kind == routing::Destination::Kind::kGroup;
@@ -28,7 +35,7 @@ void Forwarding::find(const mqtt::Publish& publish, const PublishSource& source)
   if (!others_want_it) {
     return;  // QoS 0 messages do not go through a log.
   }
-  needs_.routes.lookup(source.tenant, publish.topic, threads_);
+  look_up(source.tenant, publish.topic, threads_);
   std::erase_if(threads_, [&](const routing::Destination& destination) {
     const bool is_thread = destination.kind == routing::Destination::Kind::kIoThread;
     if (!is_thread) {

@@ -36,7 +36,8 @@ class Forwarding {
 
   // Returns false if no other front, shard or node can want any message.
   [[nodiscard]] bool may_have_destinations(Instant now) const {
-    return !needs_.routes.empty() || !needs_.leases.knows_all_routes(now);
+    return !needs_.settings.shards.routes->empty() || !needs_.routes.empty() ||
+           !needs_.leases.knows_all_routes(now);
   }
   // Returns whether a shard is known to want the messages of a topic at QoS 1 and 2.
   [[nodiscard]] bool goes_to_a_shard(TenantId tenant, mqtt::TopicName topic) const;
@@ -59,6 +60,8 @@ class Forwarding {
                                                      const PublishSource& source);
 
  private:
+  void look_up(TenantId tenant, mqtt::TopicName topic,
+               std::vector<routing::Destination>& out) const;
   // Adds a destination that is not a thread to `nodes_`, `shards_`, `named_` or `loose_groups_`.
   void file(const routing::Destination& destination, mqtt::Qos published);
   void add_shard(ShardId shard);

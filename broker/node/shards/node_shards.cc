@@ -225,6 +225,7 @@ front::ShardSettings NodeShards::settings() const {
   }
   settings.space_is_low = &store_.space_word();
   settings.session_bytes = &shard_server_.probe().session_bytes();
+  settings.routes = &turn_.routes();
   return settings;
 }
 

@@ -153,6 +153,7 @@ class AnswerWriter {
   void operator()(const MoveClients& /*move*/) const { CHECK(false); }
   void operator()(const WillToMatch& /*will*/) const { CHECK(false); }
   void operator()(const ConnectionLost& /*lost*/) const { CHECK(false); }
+  void operator()(const RoutesSwept& /*swept*/) const { CHECK(false); }
   void operator()(const PiecesAllowed& /*allowed*/) const { CHECK(false); }
 
  private:

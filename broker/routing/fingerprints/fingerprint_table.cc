@@ -49,10 +49,47 @@ FingerprintTable::Removed FingerprintTable::remove(std::uint64_t print, Number d
   }
   take_out(print, known);
   --size_;
-  if (size_ == 0 || (lines_.size() > 1 && size_ * 10 < lines_.size() * kSparse)) {
+  if (is_sparse()) {
     shrink();
   }
   return Removed::kLast;
+}
+
+void FingerprintTable::remove_all(Number destination, std::size_t count) {
+  for (std::size_t line = 0; line < lines_.size() && count > 0; ++line) {
+    if (!holds(line, destination)) {
+      continue;
+    }
+    deal(line);
+    for (const auto& [print, wish] : dealt_) {
+      if (wish >> kCountBits == destination) {
+        beyond_count_.erase({print, destination});
+        --size_;
+        --count;
+      } else {
+        put(print, wish);
+      }
+    }
+  }
+  // A sweep often halves the table, and the next resend may be far off. So all spare lines go.
+  while (is_sparse() || (lines_.size() > 1 && size_ * 10 <= (lines_.size() - 1) * kFull)) {
+    shrink();
+  }
+}
+
+bool FingerprintTable::holds(std::size_t number, Number destination) const {
+  for (const Line* at = &lines_[number]; at != nullptr; at = behind(*at)) {
+    for (std::size_t i = 0; i < kPlaces; ++i) {
+      if (at->wishes[i] >> kCountBits == destination && at->prints[i] != 0) {
+        return true;
+      }
+    }
+  }
+  return false;
+}
+
+bool FingerprintTable::is_sparse() const {
+  return lines_.size() == 1 ? size_ == 0 : size_ * 10 < lines_.size() * kSparse;
 }
 
 // With n lines and 2^k <= n < 2^(k+1), k+1 bits of the print select the line. If that line does not

@@ -3,7 +3,7 @@
 // line whether it hits or misses.
 //
 // The table grows and shrinks by one line at a time (linear_hash.h), so it never pauses to rehash
-// ten million filters. The class is pure; one route table owns it and uses it on its thread.
+// ten million filters. The class is pure; one route table owns it.
 #pragma once
 
 #include <array>
@@ -29,6 +29,8 @@ class FingerprintTable {
   bool add(std::uint64_t print, Number destination);
   enum class Removed : std::uint8_t { kNothing, kOneOfSeveral, kLast };
   Removed remove(std::uint64_t print, Number destination);
+  // Removes all entries of a destination, which has at most `count`. It may read the whole table.
+  void remove_all(Number destination, std::size_t count);
 
   // Loads the line of `print` into the CPU cache. Call it some time before for_each().
   void prefetch(std::uint64_t print) const {
@@ -82,6 +84,9 @@ class FingerprintTable {
   void take_out(std::uint64_t print, Place from);
   // Moves the entries of a line and of its overflow lines into dealt_, for the caller to reinsert.
   void deal(std::size_t number);
+  // Returns true if a line or one of its overflow lines has an entry of `destination`.
+  [[nodiscard]] bool holds(std::size_t number, Number destination) const;
+  [[nodiscard]] bool is_sparse() const;
   void grow();
   void shrink();
 

@@ -52,6 +52,12 @@ bool FilterTree::erase(NodeIndex node, std::uint32_t key) {
   return true;
 }
 
+void FilterTree::erase_all(std::uint32_t key) {
+  for (std::uint32_t node = 1; node < nodes_.end() && size_ > 0; ++node) {
+    erase(NodeIndex{node}, key);
+  }
+}
+
 NodeIndex FilterTree::find(TenantId tenant, mqtt::TopicFilter filter) const {
   NodeIndex node = literal_child(kAboveRoots, tenant.value());
   mqtt::TopicLevels levels = filter.levels();
@@ -182,47 +188,46 @@ std::span<const NodeIndex> FilterTree::match(TenantId tenant, mqtt::TopicName to
   if (const auto known = memo_.find(tenant, topic.text(), changes_)) {
     return *known;
   }
-  hits_.clear();
-  walk(tenant, topic);
-  memo_.keep(tenant, topic.text(), changes_, hits_);
-  return hits_;
+  walk(tenant, topic, walk_);
+  memo_.keep(tenant, topic.text(), changes_, walk_.hits);
+  return walk_.hits;
 }
 
-// Adds the matching nodes to hits_.
-void FilterTree::walk(TenantId tenant, mqtt::TopicName topic) {
-  fitting_.clear();
+void FilterTree::walk(TenantId tenant, mqtt::TopicName topic, Walk& scratch) const {
+  scratch.hits.clear();
+  scratch.fitting.clear();
   const NodeIndex root = literal_child(kAboveRoots, tenant.value());
   if (root == NodeIndex{}) {
     return;
   }
-  fitting_.push_back(root);
+  scratch.fitting.push_back(root);
   // MQTT-4.7.2-1: a leading wildcard does not match a topic that begins with `$`.
   bool wildcards = !topic.begins_with_dollar();
   mqtt::TopicLevels levels = topic.levels();
   std::string_view level;
-  while (!fitting_.empty() && levels.next(level)) {
-    step(level, wildcards);
+  while (!scratch.fitting.empty() && levels.next(level)) {
+    step(level, wildcards, scratch);
     wildcards = true;
   }
-  for (const NodeIndex node : fitting_) {
-    hit(node);
+  for (const NodeIndex node : scratch.fitting) {
+    hit(node, scratch);
     // `a/#` also matches the parent `a` (4.7.1.2).
-    hit(nodes_[node].hash);
+    hit(nodes_[node].hash, scratch);
   }
 }
 
 // Descends one level: replaces the nodes that match so far with their children that match `level`.
-void FilterTree::step(std::string_view level, bool wildcards) {
-  fitting_next_.clear();
+void FilterTree::step(std::string_view level, bool wildcards, Walk& scratch) const {
+  scratch.fitting_next.clear();
   // The level is looked up at most once, when the first node needs it.
   LevelIndex word;
   bool word_known = false;
-  for (const NodeIndex index : fitting_) {
+  for (const NodeIndex index : scratch.fitting) {
     const Node& node = nodes_[index];
     if (wildcards) {
-      hit(node.hash);
+      hit(node.hash, scratch);
       if (node.plus != NodeIndex{}) {
-        fitting_next_.push_back(node.plus);
+        scratch.fitting_next.push_back(node.plus);
       }
     }
     if (node.literal_children == 0) {
@@ -237,15 +242,15 @@ void FilterTree::step(std::string_view level, bool wildcards) {
     }
     const NodeIndex child = literal_child(index, word.value());
     if (child != NodeIndex{}) {
-      fitting_next_.push_back(child);
+      scratch.fitting_next.push_back(child);
     }
   }
-  std::swap(fitting_, fitting_next_);
+  std::swap(scratch.fitting, scratch.fitting_next);
 }
 
-void FilterTree::hit(NodeIndex node) {
+void FilterTree::hit(NodeIndex node, Walk& scratch) const {
   if (node != NodeIndex{} && !nodes_[node].entries.empty()) {
-    hits_.push_back(node);
+    scratch.hits.push_back(node);
   }
 }
 

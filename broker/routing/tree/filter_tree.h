@@ -9,7 +9,7 @@
 // so the depth of a filter costs no stack (E-093). It stops as soon as no filter can match.
 //
 // The class is pure; one index owns the tree and uses it on its thread. `match` uses scratch space
-// of the tree, so two threads must not call it at the same time.
+// of the tree, so two threads must not call it at the same time. They may call `walk`.
 #pragma once
 
 #include <cstdint>
@@ -52,12 +52,21 @@ class FilterTree {
   [[nodiscard]] std::uint32_t* find(NodeIndex node, std::uint32_t key);
   // Returns true if the entry existed. Frees the nodes and levels that become unused.
   bool erase(NodeIndex node, std::uint32_t key);
+  // Erases the entries of all filters with this key. It visits every node.
+  void erase_all(std::uint32_t key);
   // Builds, from its levels, the pattern of the filter that ends at `node`.
   void pattern(NodeIndex node, std::string& out) const;
 
   // Returns the nodes whose filters match. Each node appears once and has at least one entry. The
   // result is valid until the next call. Allocates only while the scratch space grows.
   [[nodiscard]] std::span<const NodeIndex> match(TenantId tenant, mqtt::TopicName topic);
+  struct Walk {
+    std::vector<NodeIndex> hits;
+    std::vector<NodeIndex> fitting;
+    std::vector<NodeIndex> fitting_next;
+  };
+  // Finds the same nodes without the cache, and puts them into `scratch.hits`.
+  void walk(TenantId tenant, mqtt::TopicName topic, Walk& scratch) const;
   [[nodiscard]] std::span<const Entry> entries(NodeIndex node) const {
     return pool_.entries(nodes_[node].entries);
   }
@@ -103,9 +112,8 @@ class FilterTree {
   [[nodiscard]] NodeIndex make_node(NodeIndex parent, std::uint32_t word);
   void prune(NodeIndex node);
   void detach(NodeIndex node);
-  void walk(TenantId tenant, mqtt::TopicName topic);
-  void step(std::string_view level, bool wildcards);
-  void hit(NodeIndex node);
+  void step(std::string_view level, bool wildcards, Walk& scratch) const;
+  void hit(NodeIndex node, Walk& scratch) const;
 
   HashOfNode hash_of_;
   LevelTable levels_;
@@ -116,11 +124,7 @@ class FilterTree {
   std::size_t node_count_ = 0;
   std::uint64_t changes_ = 0;  // Number of changes that may affect a match result.
   MatchMemo<NodeIndex> memo_;
-
-  // Scratch space of match().
-  std::vector<NodeIndex> fitting_;
-  std::vector<NodeIndex> fitting_next_;
-  std::vector<NodeIndex> hits_;
+  Walk walk_;  // Scratch space of match().
 };
 
 }  // namespace godwit::routing

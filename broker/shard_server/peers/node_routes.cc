@@ -1,7 +1,7 @@
 #include "broker/shard_server/peers/node_routes.h"
 
 #include <algorithm>
-#include <iterator>
+#include <set>
 #include <utility>
 
 #include "base/check.h"
@@ -185,46 +185,68 @@ void NodeRoutes::hear(NodeId node, const records::NodeRoutes::Slice& slice, Answ
   if (slice.is_first) {
     its.last.reset();
     its.words.clear();
+    its.plain_digest = 0;
+    const std::uint32_t before = its.generation++;
+    // The table holds at most the last whole generation and the newest one. No barrier has relied
+    // on an unfinished one, because only the last slice has the version that barriers wait for.
+    if (!std::exchange(its.is_whole, false)) {
+      answers.tell_every(thread_count_, records::RoutesSwept{node, its.generation, before});
+    }
   }
-  std::set<Route> wanted;
-  for (const NodeRoute& route : slice.routes) {
-    wanted.insert(route_of(route));
-  }
-  const auto first = its.last ? its.routes.upper_bound(*its.last) : its.routes.begin();
-  const auto end =
-      slice.is_last || wanted.empty() ? its.routes.end() : its.routes.upper_bound(*wanted.rbegin());
-  std::vector<Route> unwanted;
-  std::set_difference(first, end, wanted.begin(), wanted.end(), std::back_inserter(unwanted));
-  for (const auto& [tenant, filter, takes_all] : unwanted) {
-    hear(node, {tenant, filter, takes_all, false}, answers);
-  }
+  end_missing_groups(node, slice, answers);
   for (const NodeRoute& route : slice.routes) {
     hear(node, route, answers);
   }
-  if (!wanted.empty()) {
-    its.last = *wanted.rbegin();
+  if (slice.is_last) {
+    its.is_whole = true;
+    answers.tell_every(thread_count_, records::RoutesSwept{node, its.generation});
+  }
+}
+
+void NodeRoutes::end_missing_groups(NodeId node, const records::NodeRoutes::Slice& slice,
+                                    Answers& answers) {
+  Others& its = others_[node];
+  std::set<Route> wanted;
+  for (const NodeRoute& route : slice.routes) {
+    if (is_of_shared_group(route)) {
+      wanted.insert(route_of(route));
+    }
+  }
+  auto next = its.last ? its.groups.upper_bound(*its.last) : its.groups.begin();
+  if (!slice.routes.empty()) {
+    its.last = route_of(slice.routes.back());
+  }
+  while (next != its.groups.end() && (slice.is_last || (its.last && next->first <= *its.last))) {
+    const Route& route = (next++)->first;
+    if (!wanted.contains(route)) {
+      const auto& [tenant, filter, takes_all] = route;
+      hear(node, NodeRoute{tenant, filter, takes_all, false}, answers);
+    }
   }
 }
 
 void NodeRoutes::hear(NodeId node, const NodeRoute& change, Answers& answers) {
   Others& its = others_[node];
   const Route route = route_of(change);
-  bool is_news = change.add ? its.routes.insert(route).second : its.routes.erase(route) > 0;
-  if (is_news) {
-    its.digest += change.add ? hash_of(route) : -hash_of(route);
+  const std::uint64_t difference = change.add ? hash_of(route) : -hash_of(route);
+  if (!is_of_shared_group(change)) {
+    // A node tells only the beginning and the end of such a route. A repetition spoils the digest,
+    // and so causes a resend.
+    its.plain_digest += difference;
+    answers.tell(ThreadIndex(0), records::NodeRouteTold{node, change, its.generation});
+    return;
   }
-  if (!change.add) {
-    its.groups.erase(route);
-  } else if (is_of_shared_group(change)) {
-    is_news = std::exchange(its.groups[route], change) != change;
+  if (its.groups.contains(route) != change.add) {
+    its.groups_digest += difference;
   }
-  if (is_news) {
+  if (change.add ? std::exchange(its.groups[route], change) != change
+                 : its.groups.erase(route) > 0) {
     tell_fronts(node, change, answers);
   }
 }
 
 void NodeRoutes::tell_fronts(NodeId node, NodeRoute route, Answers& answers) const {
-  if (route.add && is_of_shared_group(route)) {
+  if (route.add) {
     route.members = std::max(route.members, 1U);  // A node that does not say counts as one member.
     route.full = others_.at(node).is_linked ? route.full : route.members;
   }
@@ -246,7 +268,7 @@ void NodeRoutes::follow_links(Answers& answers) {
 bool NodeRoutes::differ(const records::NodeStatus& status) const {
   const auto found = others_.find(status.node);
   return found != others_.end() && found->second.told == status.routes_version &&
-         found->second.digest != status.routes_digest;
+         found->second.plain_digest + found->second.groups_digest != status.routes_digest;
 }
 
 void NodeRoutes::forget(NodeId node, Answers& answers) {

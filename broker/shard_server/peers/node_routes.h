@@ -1,12 +1,15 @@
 // Node routes are the subscriptions whose messages no shard delivers to the client's node. This
-// class sends the filters of this node to all other nodes, and keeps their filters (P-21).
+// class sends the filters of this node to all other nodes, and passes theirs on (P-21).
 //
 //   this node                                                    another node
-//   front ── NodeRoute ────► change ───────────── peer batch ──► hear ──► every front
+//   front ── NodeRoute ────► change ───────────── peer batch ──► hear ──► route table
 //   front ── NodeBarrier ──► wait ◄── known ◄──── peer batch ─── heard ◄───────┘
 //
 // The route of a shared group is sent again whenever its numbers of members change. They are not in
 // the digest, and versions that do not know them ignore the repetition.
+//
+// Of other nodes, only the filters of shared groups are kept here. For the rest, each resend of all
+// routes is a new generation in the route table, and its last slice sweeps the one before.
 //
 // Owned by the shard server, used on its thread. Pure.
 #pragma once
@@ -15,7 +18,6 @@
 #include <deque>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <tuple>
 #include <vector>
@@ -54,7 +56,7 @@ class NodeRoutes {
 
   // --- routes of other nodes -------------------------------------------------------------------
 
-  // Applies the route changes of `node` and passes them to every front.
+  // Applies the route changes of `node` and passes them on.
   void hear(NodeId node, const records::NodeRoutes& routes, Answers& answers);
   // Tells the fronts that the members of shared groups at a node have no room while there is no
   // peer session with it. Its routes stay, because a third node may relay messages.
@@ -91,10 +93,12 @@ class NodeRoutes {
       std::uint64_t version;
     };
 
-    std::set<Route> routes;
     std::map<Route, records::NodeRoute> groups;  // The routes of shared groups, as last heard.
     bool is_linked = true;                       // As the fronts know it.
-    std::uint64_t digest = 0;
+    std::uint64_t groups_digest = 0;
+    std::uint64_t plain_digest = 0;  // Covers the other routes of this generation.
+    std::uint32_t generation = 0;
+    bool is_whole = true;       // The last slice of this generation has arrived.
     std::optional<Route> last;  // Last route of the last slice.
     std::uint64_t told = 0;     // Last version that was passed to the fronts.
     std::deque<Word> words;     // Updates that some front has not acknowledged.
@@ -111,6 +115,8 @@ class NodeRoutes {
   [[nodiscard]] std::uint64_t version_for(NodeId node) const;
   [[nodiscard]] bool is_known(std::uint64_t version) const;
   void hear(NodeId node, const records::NodeRoutes::Slice& slice, Answers& answers);
+  // Ends the routes of shared groups that would be in this slice if the node still had them.
+  void end_missing_groups(NodeId node, const records::NodeRoutes::Slice& slice, Answers& answers);
   void hear(NodeId node, const records::NodeRoute& change, Answers& answers);
 
   const std::uint16_t thread_count_;

@@ -23,7 +23,8 @@ FrontDriver::FrontDriver(const std::shared_ptr<const access::Policy>& policy, st
                                         .hash_key = kHashKey,
                                         .shards = {.count = testkit::WorldShards::kCount,
                                                    .node = NodeId(1),
-                                                   .placement_key = kHashKey},
+                                                   .placement_key = kHashKey,
+                                                   .routes = &shards_.kit().routes()},
                                         .stages = {.clock = &clock_}};
     Thread& thread = *threads_.emplace_back(std::make_unique<Thread>());
     thread.front = std::make_unique<front::Front>(settings, policy, random_, thread.metrics,

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "broker/front/common/probe.h"
 #include "tests/testkit/shorthand.h"
 
 namespace godwit {
@@ -64,6 +65,18 @@ TEST(Gauges, weigh_a_filter_by_its_levels_where_its_subscriber_is) {
     unsubscribe(client, deep);
     EXPECT_EQ(world.metric("godwit_subscription_bytes"), before);
   }
+}
+
+TEST(Gauges, charge_each_front_its_part_of_the_routes_of_the_process) {
+  routing::ProcessRoutes routes({1, 2}, 2);
+  routing::ProcessRoutes::Writing(routes).table().add({}, mqtt::TopicFilter::from_checked("t"),
+                                                      routing::Destination::of(ShardId(0)));
+  MetricSheet sheet;
+  front::FrontProbe probe(sheet);
+  probe.share(routes);
+  EXPECT_EQ(probe.memory_bytes(), routes.bytes() / 2);
+  probe.show_routes();
+  EXPECT_EQ(probe.memory_bytes(), routes.bytes() / 2);
 }
 
 // Levels that several filters share are freed with the last filter, which may be a group's filter.

@@ -34,7 +34,8 @@ class SteadyPath : public testing::TestWithParam<int> {
       : front_({.hash_key = {1, 2},
                 .shards = {.count = testkit::WorldShards::kCount,
                            .node = NodeId(1),
-                           .placement_key = {3, 4}}},
+                           .placement_key = {3, 4},
+                           .routes = &shards_.kit().routes()}},
                access::Policy::allow_all(), random_, metrics_, Log(log_sink_), now_) {}
 
   ConnectionIndex connect(const std::string& client_id) {

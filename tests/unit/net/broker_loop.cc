@@ -73,7 +73,8 @@ BrokerLoop::BrokerLoop(const LoopOptions& options)
     front_settings.limits = options.limits;
     front_settings.memory_budget_bytes = options.memory_budget_bytes;
     front_settings.turn = options.turn;
-    front_settings.shards = {.count = testkit::WorldShards::kCount, .node = NodeId(1)};
+    front_settings.shards = {
+        .count = testkit::WorldShards::kCount, .node = NodeId(1), .routes = &shards_.routes()};
     thread.front = std::make_unique<front::Front>(front_settings, access::Policy::allow_all(),
                                                   random_, *thread.metrics, log_, clock.now());
     IoThreadSettings settings;

@@ -22,6 +22,7 @@ class LoopShards {
   }
 
   [[nodiscard]] front::ShardPort& port(std::size_t thread) { return ports_[thread]; }
+  [[nodiscard]] routing::ProcessRoutes& routes() { return shards_.kit().routes(); }
   void connect(std::vector<IoMailbox*> mailboxes) { mailboxes_ = std::move(mailboxes); }
 
  private:

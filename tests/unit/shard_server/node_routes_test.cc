@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <map>
 #include <string>
 #include "tests/unit/shard_server/values.h"
 
@@ -43,10 +44,17 @@ struct Side {
       if (const auto* told = std::get_if<records::RoutesTold>(&one.answer)) {
         routes.heard(std::get<NodeId>(told->of), *told);
       } else if (const auto* route = std::get_if<records::NodeRouteTold>(&one.answer)) {
-        known += route->route.add ? 1 : -1;
+        by_generation[route->generation] += route->route.add ? 1 : -1;
+      } else if (const auto* swept = std::get_if<records::RoutesSwept>(&one.answer)) {
+        by_generation.erase(by_generation.lower_bound(std::max(swept->first, 1U)),
+                            by_generation.lower_bound(swept->generation));
       } else {
         ++done;
       }
+    }
+    known = 0;
+    for (const auto& [generation, count] : by_generation) {
+      known += count;
     }
   }
 
@@ -56,8 +64,9 @@ struct Side {
   PeerSessions peer_sessions;
   NodeRoutes routes{process(static_cast<std::uint8_t>(node.value())), 2, peer_sessions};
   Answers answers;
-  int known = 0;  // Number of routes, summed over all fronts.
-  int done = 0;   // Number of completed barriers.
+  std::map<std::uint32_t, int> by_generation;  // Shared groups are at 0, once for each front.
+  int known = 0;                               // Number of routes of all generations.
+  int done = 0;                                // Number of completed barriers.
 };
 
 class NodeRoutesTest : public testing::Test {
@@ -78,17 +87,17 @@ class NodeRoutesTest : public testing::Test {
 TEST_F(NodeRoutesTest, tells_others_what_is_subscribed_to_first_and_no_more) {
   here_.change({.filter = "a"});
   exchange();
-  EXPECT_EQ(there_.known, 2);  // Two fronts know the route.
+  EXPECT_EQ(there_.known, 1);
   here_.change({.filter = "a"});
   here_.change({.filter = "b", .takes_all = true});
   exchange();
-  EXPECT_EQ(there_.known, 4);
-  here_.change({.filter = "a", .add = false});
-  exchange();
-  EXPECT_EQ(there_.known, 4);
+  EXPECT_EQ(there_.known, 2);
   here_.change({.filter = "a", .add = false});
   exchange();
   EXPECT_EQ(there_.known, 2);
+  here_.change({.filter = "a", .add = false});
+  exchange();
+  EXPECT_EQ(there_.known, 1);
 }
 
 TEST_F(NodeRoutesTest, are_done_when_every_front_over_there_knows_them) {
@@ -113,7 +122,7 @@ TEST_F(NodeRoutesTest, wait_for_nobody_who_does_not_answer) {
   here_.read_answers();
   EXPECT_EQ(here_.done, 1);
   exchange();
-  EXPECT_EQ(there_.known, 2);  // The node gets all routes when it is back.
+  EXPECT_EQ(there_.known, 1);  // The node gets all routes when it is back.
 }
 
 TEST_F(NodeRoutesTest, begin_anew_after_a_loss) {
@@ -123,7 +132,7 @@ TEST_F(NodeRoutesTest, begin_anew_after_a_loss) {
   here_.peer_sessions.lost(kSecond);
   here_.change({.filter = "a", .add = false});
   exchange();
-  EXPECT_EQ(there_.known, 2);
+  EXPECT_EQ(there_.known, 1);
 }
 
 TEST_F(NodeRoutesTest, of_a_former_member_leave_every_front) {
@@ -164,13 +173,13 @@ class ManyNodeRoutes : public NodeRoutesTest {
 TEST_F(ManyNodeRoutes, are_told_in_slices) {
   exchange(2);
   EXPECT_GT(there_.known, 0);
-  EXPECT_LE(there_.known, kMany);  // The node has two fronts.
+  EXPECT_LE(there_.known, kMany / 2);
   here_.routes.wait({});
   exchange(2);
   EXPECT_EQ(here_.done, 0);
   exchange(2 * kSlices);
   EXPECT_EQ(here_.done, 1);
-  EXPECT_EQ(there_.known, 2 * kMany);
+  EXPECT_EQ(there_.known, kMany);
   expect_equal();
 }
 
@@ -200,28 +209,37 @@ TEST_F(ManyNodeRoutes, may_change_meanwhile) {
     }
   }
   exchange(2 * kSlices);
-  EXPECT_EQ(there_.known, 2 * kMany);
+  EXPECT_EQ(there_.known, kMany);
   expect_equal();
 }
 
-TEST_F(ManyNodeRoutes, are_news_only_where_they_differ) {
+TEST_F(ManyNodeRoutes, neither_vanish_nor_pile_up_while_resends_are_interrupted) {
   exchange(3 * kSlices);
-  here_.peer_sessions.lost(kSecond);
-  change(0, false);
-  change(kMany - 1, false);
-  change(kMany, true);
-  here_.write_to(there_);
-  int told = 0;
-  for (int round = 0; round < 3 * kSlices; ++round) {
-    there_.write_to(here_);
-    here_.read_answers();
-    here_.write_to(there_);
-    told += static_cast<int>(std::ranges::count_if(there_.answers.all, [](const auto& one) {
-      return std::holds_alternative<records::NodeRouteTold>(one.answer);
-    }));
-    there_.read_answers();
+  for (int resend = 0; resend < 2 * kSlices; ++resend) {
+    here_.peer_sessions.lost(kSecond);
+    change(resend, false);
+    exchange(3);
+    EXPECT_GT(there_.known, kMany);
+    EXPECT_LT(there_.known, 2 * kMany);
   }
-  EXPECT_EQ(told, 2 * 3);
+  exchange(3 * kSlices);
+  EXPECT_EQ(there_.known, kMany - 2 * kSlices);
+  expect_equal();
+}
+
+TEST_F(ManyNodeRoutes, of_shared_groups_are_news_only_where_they_differ) {
+  for (const char* filter : {"$share/a/t", "$share/b/t"}) {
+    here_.change({.filter = filter});
+    here_.change({.tenant = TenantId(1), .filter = filter});  // This is in the last slice.
+  }
+  exchange(4 * kSlices);
+  here_.peer_sessions.lost(kSecond);
+  here_.change({.filter = "$share/a/t", .add = false});
+  here_.change({.tenant = TenantId(1), .filter = "$share/b/t", .add = false});
+  exchange(3);
+  EXPECT_EQ(there_.by_generation[0], 2 * 3);
+  exchange(4 * kSlices);
+  EXPECT_EQ(there_.by_generation[0], 2 * 2);
   expect_equal();
 }
 

@@ -25,9 +25,7 @@ class ReplacementTest : public testing::Test {
   void TearDown() override { EXPECT_EQ(cluster_.problem(), ""); }
 
   void hear(const records::Answer& answer) {
-    if (const auto* route = std::get_if<records::NodeRouteTold>(&answer)) {
-      node_routes_[route->node] += route->route.add ? 1 : -1;
-    } else if (const auto* told = std::get_if<records::Told>(&answer)) {
+    if (const auto* told = std::get_if<records::Told>(&answer)) {
       if (const auto* opened = std::get_if<records::Opened>(&told->event)) {
         owned_ = {opened->owner.session, opened->owner.epoch};
       }
@@ -69,7 +67,6 @@ class ReplacementTest : public testing::Test {
   }
 
   ClusterTraffic traffic_;
-  std::map<NodeId, int> node_routes_;  // Summed over all fronts of all nodes.
   std::optional<records::Owned> owned_;
   ServerCluster cluster_{1, {}, [this](const records::Answer& answer) { hear(answer); }};
 };
@@ -183,13 +180,13 @@ TEST_F(ReplacementTest, a_former_member_stays_away_and_its_routes_leave_the_fron
   records::ShardMail mail{.node_routes = {{.filter = "t"}}};
   cluster_.server(2).take(mail);
   cluster_.rounds(10);
-  const int at_the_others = 2 * kThreads;
-  const int before = node_routes_[node_at(2)];
-  ASSERT_GE(before, at_the_others);
+  ASSERT_FALSE(cluster_.kit(0).routes().empty());
+  ASSERT_FALSE(cluster_.kit(1).routes().empty());
 
   replace(2);
   ASSERT_TRUE(becomes_whole());
-  EXPECT_EQ(node_routes_[node_at(2)], before - at_the_others);
+  EXPECT_TRUE(cluster_.kit(0).routes().empty());
+  EXPECT_TRUE(cluster_.kit(1).routes().empty());
   cluster_.server(0).unreachable(node_at(2));
   cluster_.rounds(kRoundsOfTenSeconds);
   EXPECT_FALSE(cluster_.server(0).gossip().members().contains(node_at(2)));

@@ -124,9 +124,9 @@ TEST_F(ShardServerTest, tells_what_a_session_that_goes_on_subscribes_to) {
 TEST_F(ShardServerTest, tells_every_thread_which_publishes_have_to_come) {
   const Owned by = opened(open("a"));
   request(records::Subscribe{by, {{"t", {.qos = mqtt::Qos::kExactlyOnce}}, {"zero", {}}}});
-  EXPECT_THAT(routes_in(node_.round()), ElementsAre("1 +t", "0 +t"));
+  EXPECT_THAT(routes_in(node_.round()), ElementsAre("0 +t"));
   request(records::Close{.by = by, .expiry_interval_seconds = 0});
-  EXPECT_THAT(routes_in(node_.round()), ElementsAre("1 -t", "0 -t"));
+  EXPECT_THAT(routes_in(node_.round()), ElementsAre("0 -t"));
 }
 
 // The routes in the saved state must be requested. The routes from later log entries are announced.
@@ -147,7 +147,7 @@ TEST_F(ShardServerTest, knows_its_routes_after_a_start) {
   });
   EXPECT_THAT(routes, ElementsAre("t"));
   again.settle();
-  EXPECT_THAT(routes_in(again.answers()), ElementsAre("1 +later", "0 +later"));
+  EXPECT_THAT(routes_in(again.answers()), ElementsAre("0 +later"));
 }
 
 // P-12: clean clients need no log entry.

@@ -36,7 +36,19 @@ class ShardTurnTest : public testing::Test, private TurnOutput {
     for (const Answer& one : answers) {
       call += std::holds_alternative<RouteTold>(one) ? " route" : " other";
     }
-    calls_.push_back(call);
+    calls_.push_back(turn_.routes().empty() ? call : call + ", in the table");
+  }
+  // Subscribes at front 1, and keeps the calls for fronts.
+  void subscribe_to(const std::string& filter) {
+    records::Subscribe subscribe{.by = session_};
+    subscribe.subscriptions.push_back({filter, {.qos = mqtt::Qos::kAtLeastOnce}});
+    node_.server().request({ThreadIndex(1), ShardId(0), Token(2), subscribe});
+    node_.turn();
+    node_.cycle();
+    node_.take_finished();
+    turn_.run();
+    EXPECT_THAT(calls_, testing::IsSupersetOf({"send"}));
+    std::erase_if(calls_, [](const std::string& call) { return !call.starts_with("front"); });
   }
 
   Disk disk_;
@@ -47,16 +59,27 @@ class ShardTurnTest : public testing::Test, private TurnOutput {
 };
 
 // P-1: the subscriber at front 1 may tell a publisher at front 2 as soon as it has its SUBACK.
-TEST_F(ShardTurnTest, tells_every_front_a_route_before_any_hears_that_it_is_subscribed) {
-  records::Subscribe subscribe{.by = session_};
-  subscribe.subscriptions.push_back({"t", {.qos = mqtt::Qos::kAtLeastOnce}});
-  node_.server().request({ThreadIndex(1), ShardId(0), Token(2), subscribe});
-  node_.turn();
-  node_.cycle();
-  node_.take_finished();
-  turn_.run();
-  EXPECT_THAT(calls_, testing::IsSupersetOf({"send"}));
-  std::erase_if(calls_, [](const std::string& call) { return !call.starts_with("front"); });
+TEST_F(ShardTurnTest, applies_a_route_before_any_front_hears_that_it_is_subscribed) {
+  subscribe_to("t");
+  EXPECT_THAT(calls_,
+              testing::ElementsAre("front 0 route, in the table", "front 1 other, in the table"));
+}
+
+TEST_F(ShardTurnTest, applies_once_what_every_front_is_told) {
+  Answers answers;
+  answers.tell_every(3, RouteTold{ShardId(1), {}, "old", true, 1});
+  answers.tell_every(3, RouteTold{ShardId(1), {}, "new", true, 2});
+  answers.tell_every(3, records::RoutesSwept{ShardId(1), 2});
+  turn_.apply_routes(answers);
+  EXPECT_FALSE(turn_.routes().empty());
+  answers = {};
+  answers.tell(ThreadIndex(0), RouteTold{ShardId(1), {}, "new", false, 2});
+  turn_.apply_routes(answers);
+  EXPECT_TRUE(turn_.routes().empty());
+}
+
+TEST_F(ShardTurnTest, tells_every_front_a_group_before_any_hears_that_it_is_subscribed) {
+  subscribe_to("$share/g/t");
   EXPECT_THAT(calls_, testing::ElementsAre("front 1 route", "front 2 route", "front 0 route",
                                            "front 1 other"));
 }
