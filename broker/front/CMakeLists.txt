@@ -17,6 +17,7 @@ add_room(front
           fanout/subscriptions.cc fanout/wills.cc
           packets/ack_flow.cc packets/durable_exchange.cc packets/event_publisher.cc
           packets/large_publishes.cc packets/operator_publishes.cc packets/publish_flow.cc
+          packets/publish_order.cc shards/ordered_publishes.cc
           packets/route_wait.cc packets/subscribe_flow.cc packets/subscribe_order.cc
           packets/subscribe_replies.cc
           retained/retained.cc retained/retained_home.cc retained/retained_quota.cc
@@ -45,6 +46,7 @@ add_room(front
           fanout/wills.h
           packets/ack_flow.h packets/durable_exchange.h packets/event_publisher.h
           packets/large_publishes.h packets/operator_publishes.h packets/publish_flow.h
+          packets/publish_order.h shards/ordered_publishes.h
           packets/route_wait.h packets/subscribe_flow.h packets/subscribe_order.h
           packets/subscribe_replies.h
           retained/retained.h retained/retained_home.h retained/retained_quota.h

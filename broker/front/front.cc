@@ -186,6 +186,8 @@ void Front::answers(const std::vector<records::Answer>& answers, Turn& turn) {
     take_answer(*parts_, answer, turn.now);
     parts_->take_own_mail(turn.now);
   }
+  parts_->publish_order.advance(turn.now);
+  parts_->take_own_mail(turn.now);
   parts_->route_wait.advance(turn.now);
   parts_->large_publishes.advance(turn.now);
 }

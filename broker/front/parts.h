@@ -23,6 +23,7 @@
 #include "broker/front/packets/large_publishes.h"
 #include "broker/front/packets/operator_publishes.h"
 #include "broker/front/packets/publish_flow.h"
+#include "broker/front/packets/publish_order.h"
 #include "broker/front/packets/route_wait.h"
 #include "broker/front/packets/subscribe_flow.h"
 #include "broker/front/packets/subscribe_order.h"
@@ -61,7 +62,8 @@ struct Front::Parts {
     const bool is_clustered = settings.shards.is_clustered;
     return (is_clustered && on_demand.holds(connection, frame)) ||
            subscribe_order.holds(connection, frame) ||
-           (is_clustered && route_wait.holds(connection, frame, now));
+           (is_clustered && (route_wait.holds(connection, frame, now) ||
+                             publish_order.holds(connection, frame, now)));
   }
   // Delivers the next slice of a long fan-out. After the last slice, resumes the waiting source.
   void advance_fanouts(Instant now);
@@ -142,6 +144,8 @@ struct Front::Parts {
   SubscribeReplies subscribe_replies;
   SubscribeFlow subscribe_flow;
   DurableExchange durable;
+  PublishOrder publish_order{
+      {settings, connections, leases, shards.ordered(), pending_acks, lifecycle, link, wire}};
   PublishFlow publish_flow;
   LargePublishes large_publishes;
   AckFlow ack_flow;

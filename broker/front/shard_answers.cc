@@ -83,7 +83,9 @@ void stored(Parts& parts, const PendingRetained::Write& write, Instant now) {
   if (!parts.leases.knew_all_since(write.routed, now)) {
     disconnect(parts, parts.pending_acks.fail(write.waiter.number));
   }
-  parts.pending_acks.part_done(write.waiter.number);
+  if (!parts.shards.ordered().follow(write.waiter.number, now)) {
+    parts.pending_acks.part_done(write.waiter.number);
+  }
 }
 
 // Handles a request that has succeeded.
@@ -134,6 +136,9 @@ void done(Parts& parts, ShardWaiter waiter, Instant now) {
     case ShardWaiter::Kind::kPayload:
       parts.large_publishes.sent_ahead(records::ConnectionNumber(waiter.number), now);
       break;
+    case ShardWaiter::Kind::kArrival:
+      parts.publish_order.end_wait(waiter.number, true);
+      break;
     case ShardWaiter::Kind::kOpen:  // The Opened event carries the result.
     case ShardWaiter::Kind::kGroup:
     case ShardWaiter::Kind::kSession:
@@ -144,6 +149,7 @@ void done(Parts& parts, ShardWaiter waiter, Instant now) {
 
 void publish_refused(Parts& parts, std::uint64_t pending_ack) {
   if (pending_ack != 0) {
+    parts.shards.ordered().forget(pending_ack);
     disconnect(parts, parts.pending_acks.fail(pending_ack));
     parts.pending_acks.part_done(pending_ack);
   }
@@ -186,6 +192,9 @@ void refused(Parts& parts, ShardWaiter waiter, Instant now) {
     case ShardWaiter::Kind::kFenced:
     case ShardWaiter::Kind::kNobody:
       done(parts, waiter, now);
+      break;
+    case ShardWaiter::Kind::kArrival:
+      parts.publish_order.end_wait(waiter.number, false);
       break;
     case ShardWaiter::Kind::kClaim:
       parts.groups.claim_refused(waiter.number, now);

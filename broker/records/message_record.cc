@@ -21,12 +21,14 @@ constexpr std::uint64_t kGroupsOnly = 0x04;
 constexpr std::uint64_t kIsNews = 0x08;
 constexpr std::uint64_t kHasEpoch = 0x10;
 constexpr std::uint64_t kIsRef = 0x20;
-constexpr std::uint64_t kKnownFlags = 0x3f;
+constexpr std::uint64_t kHasItinerary = 0x40;
+constexpr std::uint64_t kKnownFlags = 0x7f;
 
 std::uint64_t more_flags_of(const MessageRecord& message) {
   return (message.target ? kHasTarget : 0) | (message.groups.empty() ? 0 : kNamesGroups) |
          (message.is_for_groups_only ? kGroupsOnly : 0) | (message.is_news ? kIsNews : 0) |
-         (message.epoch != Epoch() ? kHasEpoch : 0) | (message.is_ref ? kIsRef : 0);
+         (message.epoch != Epoch() ? kHasEpoch : 0) | (message.is_ref ? kIsRef : 0) |
+         (message.itinerary.empty() ? 0 : kHasItinerary);
 }
 
 std::uint64_t flags_of(const MessageRecord& message) {
@@ -95,6 +97,10 @@ void put_record(auto& to, const MessageRecord& message) {
   if (!message.groups.empty()) {
     to.number(message.groups.size(), 2);
     to.run(message.groups.bytes());
+  }
+  if (!message.itinerary.empty()) {
+    to.number(message.itinerary.size(), 4);
+    to.run(message.itinerary);
   }
   to.run(as_bytes(topic));
   to.run(properties);
@@ -285,6 +291,9 @@ Result<MessageRecord, RecordError> take_record(BigEndianReader& from) {
   if ((more & kNamesGroups) != 0) {
     const std::size_t count = from.number(2);
     message.groups = GroupList(from.run(count * 8));
+  }
+  if ((more & kHasItinerary) != 0) {
+    message.itinerary = from.run(from.number(4));
   }
   message.is_for_groups_only = (more & kGroupsOnly) != 0;
   message.is_news = (more & kIsNews) != 0;

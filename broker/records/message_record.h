@@ -6,10 +6,11 @@
 //   topic size u16, properties size u32, payload size u32
 //   [more flags u8   bit 0: has a target; 1: names groups; 2: is only for groups;
 //                  3: is a report about its target; 4: has an epoch;
-//                  5: the payload is a reference (payload_ref.h); others 0]
+//                  5: the payload is a reference (payload_ref.h); 6: has an itinerary; 7: 0]
 //   [tenant u32] [publisher u64] [lifetime u64, milliseconds] [epoch u64]
 //   [target          group u64, its shard u16; sizes of client id and filter, u32 each; both texts]
 //   [groups          count u16, ids u64]
+//   [itinerary       size u32, bytes (commands/itinerary.h)]
 //   topic, properties, payload
 //
 // Numbers are big-endian. Records can be concatenated, because each record encodes its own size.
@@ -70,7 +71,8 @@ struct MessageRecord {
   // The record is not a message, but one shard's report to another about the target
   // (member_report.h).
   bool is_news = false;
-  bool is_ref = false;  // `payload` holds a PayloadRef. No front sees such a record.
+  bool is_ref = false;      // `payload` holds a PayloadRef. No front sees such a record.
+  ByteView itinerary = {};  // Only a record in a lane to a shard has one.
 
   // Returns whether a shard matches the message against the subscriptions of its sessions.
   [[nodiscard]] bool is_for_subscribers() const {

@@ -101,6 +101,7 @@ class Shard {
 
  private:
   friend class Directory;  // It only reads.
+  friend void forget_receipts(Shard& shard);
 
   // Each command has one overload, in commands/.
   void operator()(const records::Attach& attach);
@@ -117,6 +118,7 @@ class Shard {
   void operator()(const records::WillSet& set);
   void operator()(const records::WillFire& fire);
   void operator()(const records::OutboxDone& done);
+  void operator()(const records::AwaitArrival& /*await*/) const {}
   void operator()(const records::OwnerLost& lost);
   void operator()(const records::RetainedBatch& batch);
   void operator()(const records::GroupAssign& assign);
@@ -222,6 +224,10 @@ class Shard {
   [[nodiscard]] std::optional<records::MessageRecord> take_message(BigEndianReader& from);
   void send(const records::Destinations& destinations, const records::OutboxRow& row,
             std::uint32_t& waiting);
+  // Stores a message that has an itinerary and sends its live copies, or takes a receipt (P-24).
+  void follow_itinerary(const records::MessageRecord& message);
+  // Tells the QoS 2 exchange or will of a row that one of its destinations has the message.
+  void arrived(const records::OutboxRow& row);
   void complete_qos2(DurableSession& session, mqtt::PacketId packet_id);
   void fail_with(std::string text);
   void tell(Event event) { effects_->events.push_back(std::move(event)); }

@@ -16,7 +16,11 @@ class Nodes final : public Broker {
   // All effects of one packet, through the logs of several shards, are complete after this time.
   static constexpr Duration kLateness = std::chrono::milliseconds(200);
 
-  explicit Nodes(const testkit::WorldOptions& options) : cluster_(options) {}
+  Nodes(const testkit::WorldOptions& options, bool raises_level) : cluster_(options) {
+    if (raises_level) {
+      cluster_.raise_level();
+    }
+  }
 
   std::size_t open(mqtt::ProtocolVersion version, std::uint16_t topic_alias_maximum) override;
   void push(std::size_t connection, ByteView bytes) override {

@@ -39,7 +39,7 @@ ReferenceLimits draw_limits(std::minstd_rand& random, Under under) {
   return limits;
 }
 
-std::unique_ptr<Broker> make_broker(const ReferenceLimits& limits) {
+std::unique_ptr<Broker> make_broker(const ReferenceLimits& limits, std::uint64_t seed) {
   session::SessionLimits of_sessions;
   of_sessions.receive_maximum = limits.receive_maximum;
   of_sessions.send_window_max = limits.send_window_max;
@@ -48,7 +48,7 @@ std::unique_ptr<Broker> make_broker(const ReferenceLimits& limits) {
   of_retained.bytes_max = limits.retained_bytes_max.value_or(of_retained.bytes_max);
   const testkit::WorldOptions options{.limits = of_sessions, .retained = of_retained};
   if (limits.under == Under::kThreeNodes) {
-    return std::make_unique<Nodes>(options);
+    return std::make_unique<Nodes>(options, seed % 3 == 0);
   }
   return std::make_unique<StoreNode>(options);
 }
@@ -61,7 +61,7 @@ Trace::Trace(std::uint64_t seed, Under under, Tell tell)
       tell_(std::move(tell)),
       limits_(draw_limits(random_, under)),
       clients_(2 + chance(3)),
-      broker_(make_broker(limits_)),
+      broker_(make_broker(limits_, seed)),
       reference_(limits_, clients_.size(), broker_->now()) {}
 
 std::optional<std::string> Trace::play() {

@@ -33,7 +33,7 @@ OF_THE_BROKER = 300  # Bugs from this number on do not concern consensus.
 # These bugs need replicas that are compared, with state snapshots and large payloads: godwit_server_sim.
 OF_SNAPSHOTS = {211, 344, 346, 359, 360, 361, *range(600, 610)}
 # These bugs need several brokers.
-OF_THE_CLUSTER = {*range(332, 337), 340, 341, *range(362, 400), *range(412, 430)}
+OF_THE_CLUSTER = {*range(332, 337), 340, 341, *range(362, 400), *range(412, 430), 620, 621}
 OF_THE_MODEL = {*range(382, 385), *range(417, 421)}  # These bugs show without any fault.
 OF_MEMBERSHIP = range(500, 520)  # These bugs need disks that vanish.
 OF_SCALING = range(520, 600)  # These bugs need nodes that come and go.

@@ -60,9 +60,11 @@ FrontWorld::FrontWorld(const WorldOptions& options)
   settle();
 }
 
-TestClient& FrontWorld::open(std::size_t thread) {
+TestClient& FrontWorld::open(std::size_t thread, bool answered_early) {
   front::Turn turn{now_};
-  const auto index = threads_[thread].front->accept({"test", "tcp"}, turn);
+  front::PeerInfo peer{"test", "tcp"};
+  peer.answered_early = answered_early;
+  const auto index = threads_[thread].front->accept(std::move(peer), turn);
   if (!index) {
     throw std::runtime_error("the connection was not taken");
   }

@@ -78,7 +78,7 @@ class FrontWorld {
   ~FrontWorld();
 
   // Opens a network connection to one of the fronts, and sends nothing.
-  TestClient& open(std::size_t thread = 0);
+  TestClient& open(std::size_t thread = 0, bool answered_early = false);
   // Opens, sends CONNECT, and expects a CONNACK with success.
   TestClient& connect(std::string_view client_id, const mqtt::Connect& options = plain_connect(),
                       std::size_t thread = 0);

@@ -37,6 +37,9 @@ enum class Mutant : std::uint32_t {
   kEmptyReadHolds = 420,          // A read that finds nothing retained holds back the next one.
   kOvertakesSubscribe = 422,      // A publish does not wait for an earlier SUBSCRIBE.
   kResumedAsClean = 423,          // A session resumed with expiry 0 is treated as a new one.
+  // These bugs break P-24. tests/sim/cluster finds them.
+  kLiveBesideKept = 620,    // Live copies do not pass the shard of their retained topic.
+  kChangesWayAtOnce = 621,  // A publish does not wait for earlier ones that took the other way.
 };
 
 }  // namespace godwit::front

@@ -5,6 +5,10 @@
 namespace godwit::front {
 
 FanoutResult Fanout::distribute(const mqtt::Publish& publish, const PublishSource& source) {
+  if (publish.retain && !source.is_in_shards && is_ordered(publish, needs_.settings.shards)) {
+    needs_.forwarding.send_ordered(publish, source, destinations(publish, source));
+    return {.done = true, .has_pending_ack = true};
+  }
   records::GroupList named;
   const bool is_for_others =
       publish.retain || needs_.forwarding.may_have_destinations(source.received);
@@ -66,6 +70,8 @@ records::Destinations Fanout::destinations(const mqtt::Publish& publish,
   if (is_wanted_here) {
     to.nodes.push_back(needs_.settings.shards.node);
   }
+  to.is_ordered =
+      is_ordered(publish, needs_.settings.shards) && !(to.shards.empty() && to.nodes.empty());
   return to;
 }
 

@@ -154,6 +154,24 @@ bool Forwarding::send(const mqtt::Publish& publish, const mqtt::Publish* retaine
          hand_to_shards(publish, to_store, source, is_fanned_out);
 }
 
+void Forwarding::send_ordered(const mqtt::Publish& publish, const PublishSource& source,
+                              const records::Destinations& to) {
+  const std::size_t bytes = publish.topic.text().size() + publish.payload.size();
+  Connection* client = source.ticket.whom == FanoutTicket::For::kClient
+                           ? needs_.connections.find(source.ticket.connection)
+                           : nullptr;
+  const std::uint64_t pending_ack =
+      client == nullptr
+          ? needs_.pending_acks.add_without_client(1, bytes)
+          : needs_.pending_acks.add(
+                *client, {.packet_id = source.ticket.packet_id, .parts = 1, .bytes = bytes});
+  needs_.shards.send_ordered(publish,
+                             {.tenant = source.tenant,
+                              .publisher = source.full_hash(needs_.settings),
+                              .routed = source.received},
+                             to, pending_ack);
+}
+
 records::Destinations Forwarding::leave_to_shard(const mqtt::Publish& publish,
                                                  const PublishSource& source) {
   records::Destinations to;
@@ -163,7 +181,8 @@ records::Destinations Forwarding::leave_to_shard(const mqtt::Publish& publish,
   if (publish.retain && !needs_.settings.shards.is_in_memory) {
     to.retained = needs_.shards.shard_of(source.tenant, publish.topic);
   }
-  if (!publish.dup) {  // The groups may already have a resent message.
+  // The groups may already have a resent message.
+  if (!publish.dup || publish.qos != mqtt::Qos::kExactlyOnce) {
     choose_nodes(publish, source, [&](const GroupNodes::Parcel& parcel, NodeId node) {
       if (node == needs_.settings.shards.node) {
         needs_.members.bring(parcel, source.received);

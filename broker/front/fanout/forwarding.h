@@ -55,6 +55,9 @@ class Forwarding {
   // PendingAcks will acknowledge the publish.
   bool send(const mqtt::Publish& publish, const mqtt::Publish* retained,
             const PublishSource& source, bool is_fanned_out);
+  // Leaves a QoS 1 publish to the shard of its topic (P-24). PendingAcks will acknowledge it.
+  void send_ordered(const mqtt::Publish& publish, const PublishSource& source,
+                    const records::Destinations& to);
   // Returns the other nodes and the shards, for a caller that leaves the sending to a shard (P-3).
   [[nodiscard]] records::Destinations leave_to_shard(const mqtt::Publish& publish,
                                                      const PublishSource& source);

@@ -34,9 +34,19 @@ void DurableExchange::receive(Connection& connection, const mqtt::Publish& publi
     waiter = needs_.shards.until_stored(waiter, now);
     until = needs_.leases.knows_all_routes(now) ? needs_.leases.all_known_until() : kNever;
   }
+  const std::size_t ordered_bytes =
+      receive.destinations.is_ordered
+          ? OrderedPublishes::cost_of(receive.destinations, receive.message.size())
+          : 0;
   // The request expires at `until`. After that, a new subscriber may be missing from the
   // destinations and may already have read the previous retained message.
   needs_.link.request(slot.in_shard->shard, std::move(receive), waiter, until);
+  if (ordered_bytes > 0) {
+    needs_.shards.ordered().ask(
+        slot.in_shard->shard,
+        {.session = slot.in_shard->by.session, .packet_id = publish.packet_id},
+        {.since = now, .bytes = ordered_bytes});
+  }
   if (planted(Mutant::kPubrecBeforeCommit)) {
     needs_.wire.send_ack(connection, PacketType::kPubrec, publish.packet_id, ReasonCode::kSuccess);
   }
@@ -81,7 +91,9 @@ void DurableExchange::acknowledge(Connection& connection, const mqtt::PublishAck
       needs_.link.acknowledge(session, {AckKind::kPubcomp, packet.packet_id}, waiter);
       break;
     default:
-      slot.session.received_qos2.erase(packet.packet_id);
+      if (!slot.session.received_qos2.erase(packet.packet_id)) {
+        session.arrived_before = 0;  // The PUBLISH came on an earlier connection.
+      }
       slot.in_shard->unanswered.insert(packet.packet_id);
       needs_.link.request(session.shard, records::Qos2Release{session.by, packet.packet_id},
                           waiter);

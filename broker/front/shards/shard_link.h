@@ -37,6 +37,7 @@ struct ShardWaiter {
     kRetainedQuota,   // Publishes that wait for a place to be retained (retained/retained_quota.h).
     kCatchUp,         // The administration (ShardLink::catch_up).
     kPayload,         // A connection whose large payload goes ahead, by connection number.
+    kArrival,         // Messages that a shard passes on (shards/ordered_publishes.h).
   };
   Kind kind = Kind::kNobody;
   std::uint64_t number = 0;  // At most 56 bits.

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "broker/front/shards/message_bytes.h"
+#include "broker/records/commands/itinerary.h"
 
 namespace godwit::front {
 namespace {
@@ -53,6 +54,20 @@ void ShardPublisher::send(const mqtt::Publish& publish, const Source& source,
     }
     link_->enqueue(shard, std::move(its), waiter, source.routed);
   }
+}
+
+void ShardPublisher::send_ordered(const mqtt::Publish& publish, const Source& source,
+                                  const records::Destinations& to, std::uint64_t pending_ack) {
+  outdate(source.tenant, publish.topic);
+  const SharedText record = to_shared_record(publish, source.tenant, source.publisher);
+  const ShardWaiter waiter{ShardWaiter::Kind::kPublish, pending_ack};
+  if (!to.is_ordered) {  // Nobody subscribes.
+    store_retained(publish, source, std::string(record), waiter);
+    return;
+  }
+  ordered_.begin(pending_ack, to, record.size());
+  link_->enqueue(*to.retained, records::with_itinerary(record, to),
+                 until_stored(waiter, source.routed), source.routed);
 }
 
 bool ShardPublisher::is_storing(TenantId tenant, const mqtt::TopicName& topic) const {

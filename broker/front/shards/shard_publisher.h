@@ -16,6 +16,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "broker/front/shards/ordered_publishes.h"
 #include "broker/front/shards/pending_acks.h"
 #include "broker/front/shards/pending_retained.h"
 #include "broker/front/shards/shard_link.h"
@@ -29,7 +30,7 @@ namespace godwit::front {
 class ShardPublisher {
  public:
   ShardPublisher(ShardLink& link, PendingRetained& pending_retained)
-      : link_(&link), pending_retained_(&pending_retained) {}
+      : link_(&link), pending_retained_(&pending_retained), ordered_(link) {}
 
   // The origin of a publish, and the shards that match it.
   struct Source {
@@ -55,6 +56,11 @@ class ShardPublisher {
   [[nodiscard]] std::uint32_t answers(const mqtt::Publish& publish, const Source& source) const;
   // Sends the publish to its shards. Each reply counts towards `pending_ack`, unless that is 0.
   void send(const mqtt::Publish& publish, const Source& source, std::uint64_t pending_ack);
+  // Sends a QoS 1 publish only to the shard of its topic, which passes it on (P-24). It has one
+  // reply.
+  void send_ordered(const mqtt::Publish& publish, const Source& source,
+                    const records::Destinations& to, std::uint64_t pending_ack);
+  [[nodiscard]] OrderedPublishes& ordered() { return ordered_; }
   // Sends the publish to the clients connected to `nodes`, at most once and without a reply.
   void publish_to_nodes(const mqtt::Publish& publish, const Source& source,
                         const std::vector<NodeId>& nodes);
@@ -94,6 +100,7 @@ class ShardPublisher {
 
   ShardLink* link_;
   PendingRetained* pending_retained_;
+  OrderedPublishes ordered_;
   std::size_t storing_bytes_ = 0;
   std::map<std::string, Storing> storing_;                    // By tenant and topic.
   std::unordered_map<std::uint64_t, std::string> by_number_;  // Keys of `storing_`, by number.

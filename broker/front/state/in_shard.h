@@ -57,6 +57,12 @@ struct InShard {
   // Number of the client's SUBSCRIBEs and UNSUBSCRIBEs without a reply yet
   // (packets/subscribe_order.h).
   std::uint32_t open_subscribes = 0;
+  // These are counts of packets/publish_order.h. The session's QoS 2 publishes before the first
+  // have reached their destinations; 0 means that those of an earlier connection may not have. The
+  // second is the first publish that was acknowledged early and may still be in a lane; 0 means
+  // none.
+  std::uint64_t arrived_before = 0;
+  std::uint64_t first_early = 0;
   // The client's next packet waits for those replies, or for earlier publishes.
   bool is_held_in_order = false;
   // The number of queued messages that may still be counted as the cost of the session's admission.

@@ -149,8 +149,17 @@ struct Destinations {
   std::vector<ShardId> shards;
   std::vector<NodeId> nodes;
   std::optional<ShardId> retained;
-  std::string groups;  // A GroupList of the shared groups whose shards are in `shards`.
+  std::string groups;       // A GroupList of the shared groups whose shards are in `shards`.
+  bool is_ordered = false;  // Only `retained` gets the message, and passes it on (P-24).
   friend bool operator==(const Destinations&, const Destinations&) = default;
+};
+
+// Changes nothing. The leader answers when messages have reached their destinations (P-24).
+struct AwaitArrival {
+  Destinations outboxes = {};     // What waits for these shards and nodes at this entry.
+  SessionNumber session = {};     // The QoS 2 publishes of this session; 0 means none.
+  mqtt::PacketId packet_id = {};  // Only this one of them; 0 means all.
+  friend bool operator==(const AwaitArrival&, const AwaitArrival&) = default;
 };
 
 struct Qos2Receive {
@@ -261,9 +270,10 @@ struct Purge {
   friend bool operator==(const Purge&, const Purge&) = default;
 };
 
-using Command = std::variant<Attach, Open, Fenced, Close, Subscribe, Unsubscribe, PublishBatch,
-                             Qos2Receive, Qos2Release, Acks, WillSet, WillFire, OutboxDone,
-                             OwnerLost, RetainedBatch, GroupAssign, Purge, PublishSlice>;
+using Command =
+    std::variant<Attach, Open, Fenced, Close, Subscribe, Unsubscribe, PublishBatch, Qos2Receive,
+                 Qos2Release, Acks, WillSet, WillFire, OutboxDone, OwnerLost, RetainedBatch,
+                 GroupAssign, Purge, PublishSlice, AwaitArrival>;
 
 // Returns the message records that a command carries, without wills, or null.
 template <class AnyCommand>

@@ -33,7 +33,13 @@ class CommandReader {
       destinations.retained = fields_.narrow<ShardId>(from.retained_shard());
     }
     destinations.groups = from.groups();
+    destinations.is_ordered = from.is_ordered();
+    fields_.expect(!destinations.is_ordered || destinations.retained.has_value());
     return destinations;
+  }
+  Command read(const pb::AwaitArrival& from) {
+    return AwaitArrival{destinations(from.outboxes()), SessionNumber(from.session()),
+                        fields_.narrow<mqtt::PacketId>(from.packet_id())};
   }
 
   Command read(const pb::Attach& from) {
@@ -250,6 +256,8 @@ std::optional<Command> read(FieldReader& fields, pb::Command& from) {
       return reader.read(from.owner_lost());
     case pb::Command::kRetainedBatch:
       return reader.read(*from.mutable_retained_batch());
+    case pb::Command::kAwaitArrival:
+      return reader.read(from.await_arrival());
     case pb::Command::kGroupAssign:
       return reader.read(*from.mutable_group_assign());
     case pb::Command::kPurge:

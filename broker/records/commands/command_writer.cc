@@ -32,6 +32,7 @@ void set_destinations(pb::Destinations& to, const Destinations& destinations) {
     to.set_retained_shard(destinations.retained->value());
   }
   to.set_groups(destinations.groups);
+  to.set_is_ordered(destinations.is_ordered);
 }
 
 // Fills the protobuf command that is passed to the constructor.
@@ -121,6 +122,12 @@ class Writer {
     to.set_packet_id(receive.packet_id.value());
     to.set_message(std::move(receive.message));
     set_destinations(*to.mutable_destinations(), receive.destinations);
+  }
+  void operator()(const AwaitArrival& await) {
+    pb::AwaitArrival& to = *to_.mutable_await_arrival();
+    set_destinations(*to.mutable_outboxes(), await.outboxes);
+    to.set_session(await.session.value());
+    to.set_packet_id(await.packet_id.value());
   }
   void operator()(const Qos2Release& release) {
     set_owned(*to_.mutable_qos2_release(), release.by);

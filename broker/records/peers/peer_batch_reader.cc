@@ -5,6 +5,7 @@
 #include "base/encoding/big_endian.h"
 #include "broker/mqtt/text/topic.h"
 #include "broker/records/commands/command_proto.h"
+#include "broker/records/commands/itinerary.h"
 #include "broker/records/member_report.h"
 #include "broker/records/peers/peer_batch_codec.h"
 #include "broker/records/protobuf/scratch.h"
@@ -26,7 +27,7 @@ class Check {
  public:
   explicit Check(std::uint16_t shard_count) : shard_count_(shard_count) {}
 
-  bool operator()(const PublishBatch& batch) const { return are_messages(batch.messages); }
+  bool operator()(const PublishBatch& batch) const { return are_messages(batch.messages, true); }
   bool operator()(const RetainedBatch& batch) const { return are_messages(batch.messages); }
   bool operator()(const Qos2Receive& receive) const {
     return is_message(receive.message) && are_there(receive.destinations);
@@ -39,6 +40,7 @@ class Check {
     });
   }
   bool operator()(const GroupAssign& assign) const { return is_there(assign.member_shard); }
+  bool operator()(const AwaitArrival& await) const { return are_there(await.outboxes); }
   bool operator()(const Open& open) const { return is_will(open.will); }
   bool operator()(const WillSet& set) const { return is_will(set.will); }
   template <class Other>
@@ -52,10 +54,10 @@ class Check {
     return take_message(reader) && reader.left() == 0;
   }
   // Returns true if `bytes` holds nothing but concatenated, valid message records.
-  [[nodiscard]] bool are_messages(const std::string& bytes) const {
+  [[nodiscard]] bool are_messages(const std::string& bytes, bool is_lane = false) const {
     BigEndianReader reader(as_bytes(bytes));
     while (reader.left() > 0) {
-      if (!take_message(reader)) {
+      if (!take_message(reader, is_lane)) {
         return false;
       }
     }
@@ -67,9 +69,12 @@ class Check {
     return !will || (is_message(will->message) && !ref_in(as_bytes(will->message)));
   }
 
-  [[nodiscard]] bool take_message(BigEndianReader& reader) const {
+  [[nodiscard]] bool take_message(BigEndianReader& reader, bool is_lane = false) const {
     const auto message = take_record(reader);
     if (!message || (message->target && !is_there(message->target->group_shard))) {
+      return false;
+    }
+    if (!message->itinerary.empty() && !(is_lane && itinerary_of(*message, shard_count_))) {
       return false;
     }
     const auto news = message->is_news ? decode_member_report(message->payload) : std::nullopt;
@@ -132,7 +137,7 @@ class PeerBatchReader {
     for (pb::LaneBatch& batch : *from.mutable_batches()) {
       peer_batch.batches.push_back(
           {shard(batch.shard()), records::read(fields_, *batch.mutable_batch())});
-      fields_.expect(check_.are_messages(peer_batch.batches.back().batch.messages));
+      fields_.expect(check_(peer_batch.batches.back().batch));
     }
     peer_batch.requests.reserve(static_cast<std::size_t>(from.requests_size()));
     for (pb::Request& request : *from.mutable_requests()) {

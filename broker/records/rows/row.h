@@ -154,8 +154,9 @@ struct OutboxRow {
   std::string message;
   SessionNumber session;  // With `packet_id`, the message's QoS 2 exchange; 0 if there is none.
   mqtt::PacketId packet_id;
-  ShardTime time;   // The message's lifetime counts from this time.
-  WillNumber will;  // The will that the message comes from; 0 if there is none.
+  ShardTime time;                      // The message's lifetime counts from this time.
+  WillNumber will;                     // The will that the message comes from; 0 if there is none.
+  std::optional<ShardId> origin = {};  // That exchange or will is in this other shard (P-24).
   friend bool operator==(const OutboxRow&, const OutboxRow&) = default;
 };
 

@@ -330,17 +330,24 @@ Bytes encode(const OutboxRow& row) {
   to.set_packet_id(row.packet_id.value());
   to.set_time_ms(to_milliseconds(row.time));
   to.set_will(row.will.value());
+  if (row.origin) {
+    to.set_origin_shard(row.origin->value());
+  }
   return bytes_of(to);
 }
 
 Result<OutboxRow, RecordError> decode_outbox(ByteView bytes) {
   auto from = parse<pb::OutboxRow>(bytes);
-  if (!from || !fits_u16(from->packet_id())) {
+  if (!from || !fits_u16(from->packet_id()) || !fits_u16(from->origin_shard())) {
     return fail(RecordError::kMalformed);
   }
-  return OutboxRow{std::move(*from->mutable_message()), SessionNumber(from->session()),
+  const ShardId origin(static_cast<std::uint16_t>(from->origin_shard()));
+  return OutboxRow{std::move(*from->mutable_message()),
+                   SessionNumber(from->session()),
                    mqtt::PacketId(static_cast<std::uint16_t>(from->packet_id())),
-                   from_milliseconds(from->time_ms()), WillNumber(from->will())};
+                   from_milliseconds(from->time_ms()),
+                   WillNumber(from->will()),
+                   from->has_origin_shard() ? std::optional(origin) : std::nullopt};
 }
 
 Bytes encode(const Qos2Row& row) {

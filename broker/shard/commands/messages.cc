@@ -95,6 +95,10 @@ std::optional<MessageRecord> Shard::take_message(BigEndianReader& from) {
 
 void Shard::apply_publish(ByteView record, const MessageRecord& message,
                           records::SessionNumber served) {
+  if (!message.itinerary.empty()) {
+    follow_itinerary(message);
+    return;
+  }
   if (message.to_retain) {
     store_retained(record, message);
     return;
@@ -210,8 +214,20 @@ void Shard::send(const records::Destinations& destinations, const records::Outbo
     ++waiting;
     tell(OutboxAdded{destination, outboxes_.add(destination, std::move(copy))});
   };
+  if (destinations.is_ordered && destinations.retained != setup_.shard) {
+    records::OutboxRow copy = row;
+    copy.message =
+        records::with_itinerary(row.message, destinations,
+                                records::Origin{setup_.shard, row.session, row.packet_id, row.will})
+            .view();
+    add(*destinations.retained, std::move(copy));
+    ++waiting;  // For the receipt.
+    return;
+  }
   const auto add_shard = [&](ShardId shard, records::OutboxRow copy) {
-    if (shard != setup_.shard) {
+    // P-24: a live copy for this shard takes the lane too, so that a broadcast can go in slices.
+    if (shard != setup_.shard ||
+        (destinations.is_ordered && !records::is_to_retain(copy.message))) {
       add(shard, std::move(copy));
       return;
     }
@@ -271,24 +287,36 @@ void Shard::complete_qos2(DurableSession& session, mqtt::PacketId packet_id) {
 
 void Shard::operator()(const records::OutboxDone& done) {
   for (const records::OutboxRow& row : outboxes_.done(done)) {
-    if (row.will != records::WillNumber()) {
-      will_arrived(row.will);
-      continue;
+    arrived(row);
+  }
+}
+
+void Shard::arrived(const records::OutboxRow& row) {
+  if (row.origin) {
+    if (!outboxes_.has_copy_of(origin_of(row))) {
+      records::OutboxRow receipt{.message = records::receipt_for(origin_of(row)),
+                                 .time = counters_.time};
+      tell(OutboxAdded{*row.origin, outboxes_.add(*row.origin, std::move(receipt))});
     }
-    DurableSession* session = sessions_.find(row.session);
-    if (session == nullptr || session->row.ended) {
-      continue;
-    }
-    const auto found = session->received_qos2.find(row.packet_id);
-    if (found == session->received_qos2.end() || found->second.waiting == 0) {
-      continue;
-    }
-    --found->second.waiting;
-    if (found->second.released && found->second.waiting == 0) {
-      complete_qos2(*session, row.packet_id);
-    } else {
-      sessions_.touch(*session);
-    }
+    return;
+  }
+  if (row.will != records::WillNumber()) {
+    will_arrived(row.will);
+    return;
+  }
+  DurableSession* session = sessions_.find(row.session);
+  if (session == nullptr || session->row.ended) {
+    return;
+  }
+  const auto found = session->received_qos2.find(row.packet_id);
+  if (found == session->received_qos2.end() || found->second.waiting == 0) {
+    return;
+  }
+  --found->second.waiting;
+  if (found->second.released && found->second.waiting == 0) {
+    complete_qos2(*session, row.packet_id);
+  } else {
+    sessions_.touch(*session);
   }
 }
 

@@ -35,6 +35,34 @@ void Shard::store_retained(ByteView record, const MessageRecord& message) {
   }
 }
 
+void Shard::follow_itinerary(const MessageRecord& message) {
+  auto itinerary = records::itinerary_of(message, setup_.shard_count);
+  if (!itinerary) {
+    fail_with("the itinerary of a message cannot be read");
+    return;
+  }
+  const records::Origin origin = itinerary->origin.value_or(records::Origin());
+  records::OutboxRow row{.session = origin.session,
+                         .packet_id = origin.packet_id,
+                         .time = counters_.time,
+                         .will = origin.will};
+  if (!message.to_retain) {
+    arrived(row);
+    return;
+  }
+  row.message = records::without_itinerary(message);
+  if (itinerary->origin) {
+    row.origin = origin.shard;
+  }
+  itinerary->destinations.retained = setup_.shard;
+  itinerary->destinations.is_ordered = true;
+  std::uint32_t copies = 0;
+  send(itinerary->destinations, row, copies);
+  if (copies == 0) {
+    arrived(row);
+  }
+}
+
 namespace {
 
 std::uint64_t hash_of(const MessageRecord& message, const DurableSession& session) {

@@ -1,5 +1,9 @@
 #include "broker/shard/maintenance/change_mode.h"
 
+#include <map>
+#include <utility>
+#include <vector>
+
 #include "broker/session/session_key.h"
 
 namespace godwit::shard {
@@ -21,6 +25,29 @@ records::Entry release_entry(Shard& shard, const ModeChange& change) {
     }
   });
   return entry;
+}
+
+void forget_receipts(Shard& shard) {
+  std::map<records::Origin, std::uint32_t> copies;
+  shard.outboxes().for_each(
+      [&](const auto& /*to*/, auto /*sequence*/, const records::OutboxRow& row) {
+        ++copies[{row.origin.value_or(shard.id()), row.session, row.packet_id, row.will}];
+      });
+  shard.sessions().for_each([&](DurableSession& session) {
+    for (auto& [packet_id, row] : session.received_qos2) {
+      row.waiting = copies[{shard.id(), session.number, packet_id, {}}];
+      shard.sessions().touch(session);
+    }
+  });
+  std::vector<records::WillNumber> awaited;
+  for (const auto& [number, will] : shard.wills().all()) {
+    if (will.places > copies[{shard.id(), {}, {}, number}]) {
+      awaited.push_back(number);
+    }
+  }
+  for (const records::WillNumber number : awaited) {
+    shard.wills_.arrived(number);
+  }
 }
 
 records::Entry first_entry(Shard& shard, const ModeChange& change, GroupSet& wanted) {

@@ -37,4 +37,8 @@ using GroupSet = std::set<std::pair<TenantId, records::GroupId>>;
 // group that is not `wanted` ends with the next entry.
 void adapt_groups(Shard& shard, const ModeChange& change, const GroupSet& wanted);
 
+// Lets the wills and QoS 2 exchanges of a restored shard wait only for its own outboxes. The backup
+// of a stopped node may lack a message between two shards, and then its receipt never comes (P-24).
+void forget_receipts(Shard& shard);
+
 }  // namespace godwit::shard

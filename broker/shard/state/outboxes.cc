@@ -20,6 +20,9 @@ LaneSequence Outboxes::add(const Destination& destination, OutboxRow row) {
   if (const auto ref = records::ref_in(as_bytes(row.message))) {
     payloads_.add(Table::kShard, keys_.outbox(destination, sequence), *ref);
   }
+  if (row.origin) {
+    origins_.insert(origin_of(row));
+  }
   unwritten_bytes_ += row.message.size();
   bytes_ += row.message.size();
   box.rows.push_back(std::move(row));
@@ -39,6 +42,9 @@ std::vector<OutboxRow> Outboxes::done(const records::OutboxDone& done) {
     }
     if (!payloads_.empty()) {
       payloads_.remove(Table::kShard, keys_.outbox(done.destination, box.first));
+    }
+    if (box.rows.front().origin) {
+      origins_.erase(origins_.find(origin_of(box.rows.front())));
     }
     bytes_ -= box.rows.front().message.size();
     rows.push_back(std::move(box.rows.front()));
@@ -81,6 +87,9 @@ void Outboxes::load() {
                      if (box.rows.empty()) {
                        box.first = records::outbox_sequence_of(key);
                      }
+                     if (row.origin) {
+                       origins_.insert(origin_of(row));
+                     }
                      bytes_ += row.message.size();
                      box.rows.push_back(std::move(row));
                    });
@@ -105,6 +114,16 @@ void Outboxes::flush() {
     box.written = newest;
   }
   unwritten_bytes_ = 0;
+}
+
+bool Outboxes::has_ordered() const {
+  bool has = !origins_.empty();
+  for_each([&](const Destination& /*to*/, LaneSequence /*sequence*/, const OutboxRow& row) {
+    BigEndianReader reader(as_bytes(row.message));
+    const auto message = records::take_record(reader);
+    has = has || (message && !message->itinerary.empty());
+  });
+  return has;
 }
 
 bool Outboxes::wait_for_shards() const {

@@ -6,7 +6,9 @@
 
 #include <deque>
 #include <map>
+#include <set>
 
+#include "broker/records/commands/itinerary.h"
 #include "broker/records/rows/keys.h"
 #include "broker/records/rows/row.h"
 #include "broker/shard/effects.h"
@@ -15,6 +17,11 @@
 #include "broker/shard/store/state_writer.h"
 
 namespace godwit::shard {
+
+// Requires that the row has an origin.
+[[nodiscard]] inline records::Origin origin_of(const records::OutboxRow& row) {
+  return {*row.origin, row.session, row.packet_id, row.will};
+}
 
 class Outboxes {
  public:
@@ -59,6 +66,12 @@ class Outboxes {
   // Says whether the outbox holds a message with a sequence up to `until`.
   [[nodiscard]] bool waits(const records::Destination& destination,
                            records::LaneSequence until) const;
+  // Says whether a copy of the message of this origin waits (P-24).
+  [[nodiscard]] bool has_copy_of(const records::Origin& origin) const {
+    return origins_.contains(origin);
+  }
+  // Says whether a message waits that only feature level 3 knows.
+  [[nodiscard]] bool has_ordered() const;
   // Says whether any message waits for a shard.
   [[nodiscard]] bool wait_for_shards() const;
   // Returns the total size of the waiting messages.
@@ -76,6 +89,7 @@ class Outboxes {
   StateWriter& writer_;
   PayloadUses& payloads_;
   std::map<records::Destination, Box> boxes_;
+  std::multiset<records::Origin> origins_;  // One for each row that has an origin.
   std::size_t bytes_ = 0;
   std::size_t unwritten_bytes_ = 0;
 };

@@ -61,6 +61,9 @@ class Wills {
       }
     }
   }
+  [[nodiscard]] const std::map<records::WillNumber, records::DueWillRow>& all() const {
+    return wills_;
+  }
 
  private:
   void save(records::WillNumber number, const records::DueWillRow& will);

@@ -25,6 +25,7 @@ struct Size {
     return receive.message.size() + of(receive.destinations);
   }
   std::size_t operator()(const records::WillFire& fire) const { return of(fire.destinations); }
+  std::size_t operator()(const records::AwaitArrival& await) const { return of(await.outboxes); }
   std::size_t operator()(const records::Open& open) const {
     return open.client_id.size() + open.user_name.size() + of(open.will) +
            (open.gone_user_name ? open.gone_user_name->size() : 0) +
@@ -94,6 +95,7 @@ bool can_be_refused(const records::Command& command) {
   }
   return !std::holds_alternative<records::Close>(command) &&
          !std::holds_alternative<records::Fenced>(command) &&
+         !std::holds_alternative<records::AwaitArrival>(command) &&
          !std::holds_alternative<records::WillSet>(command) &&
          !std::holds_alternative<records::WillFire>(command) &&
          !std::holds_alternative<records::OutboxDone>(command);

@@ -25,6 +25,13 @@ struct Goal {
   // session's earlier ones are done.
   std::optional<records::SessionNumber> routes;
   std::vector<ShardId> groups;  // These shards must also know their group's new member.
+  // An AwaitArrival is done when its messages have reached their destinations (P-24).
+  struct Arrival {
+    std::vector<records::OutboxDone> last;  // The sequences are set when the command is applied.
+    records::SessionNumber session;
+    mqtt::PacketId packet_id;
+  };
+  std::optional<Arrival> arrival;
 };
 
 struct PendingRequest {

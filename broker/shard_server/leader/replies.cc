@@ -31,12 +31,23 @@ Goal goal_of(const records::Command& command, NodeId asker) {
       open != nullptr && asker != NodeId() && !planted(Mutant::kOpenDoneTooEarly)) {
     goal.opens = open->connection;
   }
+  if (const auto* await = std::get_if<records::AwaitArrival>(&command)) {
+    goal.arrival = Goal::Arrival{{}, await->session, await->packet_id};
+    const auto add = [&](auto to) { goal.arrival->last.push_back({to, {}}); };
+    std::ranges::for_each(await->outboxes.shards, add);
+    std::ranges::for_each(await->outboxes.nodes, add);
+  }
   return goal;
 }
 
 void Replies::add(PendingRequest request, Instant now, Answers& answers) {
   if (request.token == Token()) {
     return;
+  }
+  if (request.goal.arrival) {
+    for (records::OutboxDone& last : request.goal.arrival->last) {
+      last.sequence = replica_.shard().outboxes().last(last.destination);
+    }
   }
   if (request.goal.opens) {
     // A process that has since asked to attach again resends its request.
@@ -81,7 +92,26 @@ void Replies::abandon(Answers& answers) const {
 
 // --- goals in the shard --------------------------------------------------------------------------
 
+bool Replies::is_under_way(const Goal::Arrival& arrival) const {
+  if (const shard::DurableSession* session = replica_.shard().sessions().find(arrival.session);
+      session != nullptr && !session->row.ended) {
+    const auto& all = session->received_qos2;
+    const auto [first, end] = arrival.packet_id == mqtt::kNoPacketId
+                                  ? std::pair(all.begin(), all.end())
+                                  : all.equal_range(arrival.packet_id);
+    return std::any_of(first, end, [](const auto& one) { return one.second.waiting > 0; });
+  }
+  return std::ranges::any_of(arrival.last, [&](const records::OutboxDone& last) {
+    const auto taken = taken_.find(last.destination);
+    return (taken == taken_.end() || taken->second < last.sequence) &&
+           replica_.shard().outboxes().waits(last.destination, last.sequence);
+  });
+}
+
 bool Replies::is_under_way(const Goal& goal) const {
+  if (goal.arrival) {
+    return is_under_way(*goal.arrival);
+  }
   shard::Sessions& sessions = replica_.shard().sessions();
   if (goal.releases) {
     const shard::DurableSession* session = sessions.find(goal.releases->by);
@@ -112,6 +142,19 @@ void Replies::answer_reached(Answers& answers) {
     }
     answer(request, answers);
     return true;
+  });
+}
+
+void Replies::answer_taken(const records::OutboxDone& taken, Answers& answers) {
+  taken_[taken.destination] = taken.sequence;
+  // Other goals are left alone: this may be called before the events of an entry are sent.
+  std::erase_if(under_way_, [&](const PendingRequest& request) {
+    const bool is_done =
+        request.goal.arrival && !request.goal.arrival->last.empty() && !is_under_way(request.goal);
+    if (is_done) {
+      answer(request, answers);
+    }
+    return is_done;
   });
 }
 

@@ -3,6 +3,7 @@
 // Owned by a leadership, used on its thread. Pure.
 #pragma once
 
+#include <map>
 #include <set>
 #include <vector>
 
@@ -25,6 +26,8 @@ class Replies {
   void add(PendingRequest request, Instant now, Answers& answers);
   // Answers the requests whose goal the last applied entry has reached.
   void answer_reached(Answers& answers);
+  // Answers the requests that only wait for these messages, a commit before the outbox drops them.
+  void answer_taken(const records::OutboxDone& taken, Answers& answers);
   // Answers each waiting SUBSCRIBE whose route every node knows by now (P-1).
   void answer_subscribed(Instant now, Answers& answers);
   // Returns true if a SUBSCRIBE waits until this node knows its route.
@@ -43,6 +46,7 @@ class Replies {
   void answer_opened(records::Attachment attachment, records::ConnectionNumber connection,
                      Answers& answers);
   void answer_when_known(PendingRequest request, Instant now, Answers& answers);
+  [[nodiscard]] bool is_under_way(const Goal::Arrival& arrival) const;
   [[nodiscard]] bool is_heard(const PendingRequest& request);
   // Returns true if the goal of an applied command is not reached yet.
   [[nodiscard]] bool is_under_way(const Goal& goal) const;
@@ -53,6 +57,8 @@ class Replies {
   const ShardReplica& replica_;
   AttachedProcesses& processes_;
   const GrantedLeases& granted_leases_;
+  std::map<records::Destination, records::LaneSequence> taken_;  // What other shards have reported.
+
   std::vector<PendingRequest> under_way_;              // These wait for a later entry.
   std::vector<Subscribed> subscribed_;                 // These wait for other nodes.
   std::multiset<records::SessionNumber> subscribing_;  // Sessions of the requests in `subscribed_`.

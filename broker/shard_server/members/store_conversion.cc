@@ -65,6 +65,7 @@ class ConvertedShard {
       done = append({});  // This gives the sessions the epochs that the next entries name.
     }
     if (done && conversion_.is_restored) {
+      shard::forget_receipts(*shard_);
       done = append(shard::release_entry(*shard_, change));
     }
     done = done ? append(shard::last_entry(*shard_, change)) : done;

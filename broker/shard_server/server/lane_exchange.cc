@@ -141,7 +141,11 @@ void LaneExchange::hear_of_outbox(const records::LaneStatus& status) {
   }
   if (status.is_taken) {
     if (source->replica->shard().outboxes().waits(status.of, status.sequence)) {
-      source->leadership->propose(records::OutboxDone{Destination(status.of), status.sequence});
+      const records::OutboxDone done{Destination(status.of), status.sequence};
+      source->leadership->propose(done);
+      Answers answers;
+      source->leadership->replies().answer_taken(done, answers);
+      router_.send(answers);
     }
   } else if (LaneSequence& last = gaps_[{source->id, status.of}]; status.sequence > last) {
     // Each batch after a gap gets its own refusal. Only the first refusal needs to cause a resend.

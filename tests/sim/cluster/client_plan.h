@@ -22,6 +22,7 @@ inline node_sim::ClientPlan draw_plan(sim::Chance& chance, std::uint64_t number,
     plan.will = Qos(1 + chance.below(2));
   }
   plan.receive_maximum = static_cast<std::uint16_t>(1 + chance.below(30));
+  plan.mixes_retain = !lacks_places;
   if (lacks_places) {
     // Older versions would be disconnected repeatedly.
     plan.version = mqtt::ProtocolVersion::k5_0;

@@ -9,7 +9,9 @@
 #include <utility>
 
 #include "base/encoding/crc32c.h"
+#include "cluster/membership/state.h"
 #include "tests/sim/node/packet_text.h"
+#include "tests/testkit/world_shards.h"
 
 namespace godwit::node_sim {
 namespace {
@@ -70,11 +72,18 @@ void SimClient::connect(testkit::FrontWorld& node, std::size_t thread) {
 void SimClient::publish(Message message, std::size_t filler) {
   const MessageNumber number = ledger_.last() + 1;
   const std::string payload = message.removes ? "" : payload_of(number, filler);
-  const auto id = client_.publish({.topic = mqtt::TopicName::from_checked(message.topic),
-                                   .payload = as_bytes(payload),
-                                   .qos = message.qos,
-                                   .retain = message.topic.starts_with(kKeptTopics)},
-                                  node_->now());
+  if (message.topic == kMixedTopic && message.qos != mqtt::Qos::kAtMostOnce && plan_.mixes_retain) {
+    // A clean client keeps to one way, because the other may overtake a message that it abandons.
+    message.is_ordered =
+        (!plan_.is_durable || number % 3 != 0) &&
+        node_->shards().server().shards().identity().level >= membership::kScaleLevel;
+  }
+  const auto id =
+      client_.publish({.topic = mqtt::TopicName::from_checked(message.topic),
+                       .payload = as_bytes(payload),
+                       .qos = message.qos,
+                       .retain = message.is_ordered || message.topic.starts_with(kKeptTopics)},
+                      node_->now());
   if (!id) {
     return;  // The window is full.
   }

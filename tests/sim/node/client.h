@@ -25,6 +25,7 @@ struct ClientPlan {
   bool will_may_be_early = false;
   // The limit on retained messages is so low that the broker may refuse some of this client's.
   bool may_lack_places = false;
+  bool mixes_retain = false;  // See kMixedTopic.
   std::uint16_t receive_maximum = 256;
   // Bytes that the client's socket takes in one turn of the broker.
   std::size_t bytes_per_turn = std::numeric_limits<std::size_t>::max();

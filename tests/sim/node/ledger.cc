@@ -107,8 +107,8 @@ void Session::hear(const mqtt::Publish& publish) {
 }
 
 void Session::hear_retained(const Message& message, MessageNumber number, bool dup) {
-  if (dup) {
-    return;  // The first copy was checked already.
+  if (dup || message.is_ordered) {
+    return;  // The first copy was checked already. The numbers of several writers have no order.
   }
   // Invariant I5: no retained message is older than the last acknowledged one.
   const auto floor = floors_.find(message.topic);
@@ -138,6 +138,9 @@ void Session::hear_live(const Message& message, MessageNumber number, bool dup) 
       complain(fmt::format("got #{} {} times", number, times));
     }
     return;
+  }
+  if (message.is_ordered) {
+    ordered_.push_back(number);
   }
   // A will is numbered when its connection begins. A resent message may be new to a client that
   // subscribed after the first attempt.
@@ -309,6 +312,20 @@ std::string Ledger::complaint() const {
 }
 
 std::string Ledger::judge() const {
+  // P-24: all sessions get the RETAIN messages of a topic in one order. A resend has two places in
+  // it.
+  std::set<std::pair<MessageNumber, MessageNumber>> neighbours;
+  for (const Session& session : sessions_) {
+    MessageNumber before = 0;
+    for (const MessageNumber number : session.ordered()) {
+      if (neighbours.contains({number, before})) {
+        return fmt::format("sessions got #{} and #{} in both orders", before, number);
+      }
+      if (!find(number)->repeated) {
+        neighbours.emplace(std::exchange(before, number), number);
+      }
+    }
+  }
   for (const Session& session : sessions_) {
     if (std::string judgement = session.judge(); !judgement.empty()) {
       return judgement;

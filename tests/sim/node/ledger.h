@@ -29,10 +29,14 @@ struct Message {
   bool repeated = false;       // Its publisher has sent it more than once.
   bool must_not_come = false;  // A will whose client has sent DISCONNECT.
   bool may_be_gone = false;    // It was not acknowledged when a process ended.
+  bool is_ordered = false;     // It has RETAIN, and is for kMixedTopic.
 };
 
 // Messages under these topics are retained. Each has one client who writes to it.
 inline constexpr std::string_view kKeptTopics = "kept/";
+
+// All clients write to this topic. In a cluster at feature level 3, some messages have RETAIN.
+inline constexpr std::string_view kMixedTopic = "t/0";
 
 // Messages under these topics are for one member of a shared group.
 inline constexpr std::string_view kSharedTopics = "share/";
@@ -96,6 +100,8 @@ class Session {
   // Like promise(), but at any QoS, because the client is connected and no fault is active.
   void expect(MessageNumber number);
   void hear(const mqtt::Publish& publish);
+  // Returns the live messages with `is_ordered` in the order of their first arrival.
+  [[nodiscard]] const std::vector<MessageNumber>& ordered() const { return ordered_; }
 
   // Empty: all is well so far.
   [[nodiscard]] const std::string& complaint() const { return complaint_; }
@@ -118,6 +124,7 @@ class Session {
   std::set<MessageNumber> owed_;
   std::map<std::string, MessageNumber> owed_kept_;  // By topic: this or a newer one is owed.
   std::map<MessageNumber, int> times_;
+  std::vector<MessageNumber> ordered_;
   std::map<std::string, MessageNumber> newest_;  // By publisher, QoS and topic.
   std::map<std::string, MessageNumber> values_;  // By topic: the newest that came.
   std::map<std::string, MessageNumber> floors_;  // By topic: nothing older may come as retained.

@@ -17,5 +17,6 @@ add_room_test(front LABELS pure
           stop_test.cc subscribe_order_test.cc subscribe_test.cc subscription_identifier_test.cc
           takeover_test.cc threads_test.cc topic_alias_test.cc turn_test.cc v311_test.cc
           shard_link_test.cc will_test.cc
+          cluster_retained_order_test.cc
           ../routing/allocation_count.cc
   MAY_USE testkit)

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "broker/shard/maintenance/change_mode.h"
 #include "tests/unit/shard/shard_kit.h"
 
 namespace godwit::shard {
@@ -119,6 +120,35 @@ TEST_F(RetainedTest, of_a_qos_2_publish_goes_to_the_shard_of_its_topic) {
   EXPECT_THAT(kit_.retained(), IsEmpty());
   kit_.apply(records::Qos2Receive{by_, mqtt::PacketId(6), message, {{}, {}, kShard}});
   EXPECT_THAT(kit_.retained(), ElementsAre("t/1:x"));
+}
+
+// P-24.
+TEST_F(RetainedTest, is_passed_on_and_has_one_receipt_after_its_last_copy) {
+  const records::Origin origin{ShardId(0), records::SessionNumber(7), mqtt::PacketId(5), {}};
+  const std::string message(records::with_itinerary(
+      record({"t/1", "x", mqtt::Qos::kExactlyOnce, true}), {{ShardId(0)}, {NodeId(1)}}, origin));
+  kit_.apply(records::PublishBatch{ShardKit::lane(), records::LaneSequence(1), message});
+  kit_.flush();
+  kit_.restart();
+  EXPECT_THAT(kit_.retained(), ElementsAre("t/1:x"));
+  EXPECT_TRUE(kit_.shard().outboxes().has_ordered());
+  EXPECT_THAT(kit_.apply(records::OutboxDone{ShardId(0), records::LaneSequence(1)}), IsEmpty());
+  EXPECT_THAT(kit_.apply(records::OutboxDone{NodeId(1), records::LaneSequence(1)}),
+              ElementsAre("to shard 0 at 2"));
+  EXPECT_TRUE(kit_.shard().outboxes().has_ordered());
+}
+
+TEST_F(RetainedTest, at_qos_2_waits_for_its_receipt_except_after_a_restore) {
+  const records::Qos2Release release{by_, mqtt::PacketId(5)};
+  EXPECT_THAT(kit_.apply(records::Qos2Receive{by_,
+                                              release.packet_id,
+                                              record({"t/1", "x", mqtt::Qos::kExactlyOnce, true}),
+                                              {{kShard}, {}, ShardId(9), {}, true}}),
+              ElementsAre("to shard 9 at 1", "pubrec 5"));
+  kit_.apply(records::OutboxDone{ShardId(9), records::LaneSequence(1)});
+  EXPECT_THAT(kit_.apply(release), IsEmpty());
+  forget_receipts(kit_.shard());
+  EXPECT_THAT(kit_.apply(release), ElementsAre("pubcomp 5"));
 }
 
 // MQTT-3.3.1-8. A message that is sent at QoS 0 does not go through a log.

@@ -1,0 +1,190 @@
+#include "broker/front/packets/publish_order.h"
+
+#include <functional>
+#include <string_view>
+#include <utility>
+
+#include "base/encoding/big_endian.h"
+#include "broker/front/common/mutant.h"
+#include "broker/front/state/session_table.h"
+#include "broker/records/message_record.h"
+
+namespace godwit::front {
+namespace {
+
+constexpr std::size_t kOrderTableSize = 8'192;
+// While a shard is down, a wait for copies is given up after this time. It may be for that shard,
+// and would hold back the acknowledgements and takeovers of other clients.
+constexpr Duration kArrivalPatience = std::chrono::seconds(5);
+
+struct PublishWay {
+  std::string_view topic;
+  bool ordered = false;
+};
+
+// Most packets need not be decoded for this. PublishFlow refuses a malformed one.
+PublishWay way_of(const Connection& connection, const mqtt::Frame& frame,
+                  const FrontSettings& settings) {
+  constexpr unsigned kRetainFlag = 0x01;
+  BigEndianReader body(frame.body);
+  const std::string_view topic = as_text(body.run(body.number(2)));
+  if (!topic.empty() && (frame.flags & kRetainFlag) == 0) {
+    return {topic};
+  }
+  auto publish = mqtt::decode_publish(frame, decode_context(connection, settings.limits.codec));
+  if (!publish) {
+    return {};
+  }
+  if (topic.empty() && connection.aliases != nullptr && publish->topic_alias != 0) {
+    publish->topic = connection.aliases->inbound.find(publish->topic_alias);
+  }
+  return {publish->topic.text(), is_ordered(*publish, settings.shards)};
+}
+
+}  // namespace
+
+// Publishes are noted at every feature level, because the level may rise while they are in transit.
+bool PublishOrder::holds_publish(Connection& connection, const mqtt::Frame& frame, Instant now) {
+  if (planted(Mutant::kChangesWayAtOnce)) {
+    return false;
+  }
+  const PublishWay way = way_of(connection, frame, needs_.settings);
+  const std::size_t hash = std::hash<std::string_view>()(way.topic) + connection.id.index.value();
+  const auto qos = static_cast<mqtt::Qos>((frame.flags >> 1U) & 3U);
+  connection.waits_for_shards = true;  // A wait may end within this call.
+  bool waits = true;
+  if (way.ordered && needs_.ordered.is_full()) {
+    without_room_.push_back(connection.id);
+  } else if (qos == mqtt::Qos::kExactlyOnce) {
+    waits = waits_for_exchanges(connection, last_of(Table::kExactlyOnce, hash), way.ordered, now);
+  } else if (qos == mqtt::Qos::kAtLeastOnce) {
+    Last& last = last_of(Table::kAtLeastOnce, hash);
+    waits = waits_for_acks(connection, way.ordered ? last.direct : last.ordered) ||
+            (connection.answered_early &&
+             waits_for_early(connection, last_of(Table::kEarly, hash), way.ordered, now));
+    if (!waits) {
+      (way.ordered ? last.ordered : last.direct) = needs_.pending_acks.next_number();
+    }
+  } else {
+    // This RETAIN message is kept after the client's earlier ones, so it must not arrive before
+    // them.
+    waits = waits_for_acks(connection, last_of(Table::kAtLeastOnce, hash).ordered);
+  }
+  connection.waits_for_shards = connection.waits_for_shards && waits;
+  return waits;
+}
+
+bool PublishOrder::waits_for_acks(const Connection& connection, std::uint64_t last) {
+  const std::uint64_t first =
+      connection.pending_acks == nullptr ? 0 : connection.pending_acks->first;
+  if (first == 0 || last < first) {
+    return false;
+  }
+  needs_.pending_acks.then([this, id = connection.id] { resume(id); });
+  return true;
+}
+
+// Nobody waits for the replies to these publishes, so an empty record follows them in each lane.
+bool PublishOrder::waits_for_early(const Connection& connection, Last& last, bool ordered,
+                                   Instant now) {
+  std::uint64_t& first = connection.slot()->in_shard->first_early;
+  if (!ordered) {
+    last.direct = ++count_;
+    first = first == 0 ? count_ : first;
+  }
+  if (!ordered || first == 0 || last.direct < first) {
+    return false;
+  }
+  first = 0;
+  const SharedText nothing = records::shared_record({.qos = mqtt::Qos::kAtMostOnce});
+  for (std::uint16_t shard = 0; shard < needs_.link.shard_count(); ++shard) {
+    if (!is_down(ShardId(shard), now)) {
+      needs_.link.enqueue(
+          ShardId(shard), nothing,
+          {ShardWaiter::Kind::kPublish, needs_.pending_acks.add_without_client(1, 0)});
+    }
+  }
+  needs_.pending_acks.then([this, id = connection.id] { resume(id); });
+  return true;
+}
+
+// The publish cannot wait for a PUBCOMP, because the PUBREL may be behind it in the input.
+bool PublishOrder::waits_for_exchanges(const Connection& connection, Last& last, bool ordered,
+                                       Instant now) {
+  const SessionSlot& slot = *connection.slot();
+  InShard& session = *slot.in_shard;
+  if (slot.session.received_qos2.size() == 0 && session.unanswered.size() == 0) {
+    session.arrived_before = count_ + 1;
+  }
+  if (!needs_.settings.shards.sends_pieces ||
+      (ordered ? last.direct : last.ordered) < session.arrived_before) {
+    (ordered ? last.ordered : last.direct) = ++count_;
+    return false;
+  }
+  needs_.ordered.ask(session.shard, {.session = session.by.session},
+                     {.since = now, .held = connection.id});
+  return true;
+}
+
+PublishOrder::Last& PublishOrder::last_of(Table table, std::size_t hash) {
+  std::vector<Last>& all = tables_.at(static_cast<std::size_t>(table));
+  if (all.empty()) {
+    all.resize(kOrderTableSize);
+  }
+  return all[hash % kOrderTableSize];
+}
+
+void PublishOrder::resume(ConnectionId id) {
+  if (Connection* connection = needs_.connections.find(id);
+      connection != nullptr && connection->is<Open>()) {
+    connection->waits_for_shards = false;
+    needs_.wire.effect(ResumeInput{id.index});
+  }
+}
+
+void PublishOrder::end_wait(std::uint64_t number, bool have_arrived) {
+  const OrderedPublishes::Wait wait = needs_.ordered.end(number);
+  for (const std::uint64_t pending_ack : wait.pending_acks) {
+    if (Connection* client = have_arrived ? nullptr : needs_.pending_acks.fail(pending_ack)) {
+      needs_.lifecycle.disconnect(*client, mqtt::ReasonCode::kServerBusy);
+    }
+    needs_.pending_acks.part_done(pending_ack);
+  }
+  Connection* held = wait.held ? needs_.connections.find(*wait.held) : nullptr;
+  if (held == nullptr || !held->is<Open>()) {
+    return;
+  }
+  // After a wait that was given up the client goes on too. Its next connection would only wait
+  // again.
+  held->slot()->in_shard->arrived_before = count_ + 1;
+  resume(held->id);
+}
+
+bool PublishOrder::is_down(ShardId shard, Instant now) const {
+  return !needs_.leases.may_own(shard, now) && needs_.leases.knows_all_routes(now);
+}
+
+bool PublishOrder::is_a_shard_down(Instant now) const {
+  for (std::uint16_t shard = 0; shard < needs_.link.shard_count(); ++shard) {
+    if (is_down(ShardId(shard), now)) {
+      return true;
+    }
+  }
+  return false;
+}
+
+void PublishOrder::advance(Instant now) {
+  while (const auto number = needs_.ordered.begun_before(now - kArrivalPatience)) {
+    if (!is_a_shard_down(now)) {
+      break;
+    }
+    end_wait(*number, false);
+  }
+  if (!without_room_.empty() && !needs_.ordered.is_full()) {
+    for (const ConnectionId id : std::exchange(without_room_, {})) {
+      resume(id);
+    }
+  }
+}
+
+}  // namespace godwit::front

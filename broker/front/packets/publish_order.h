@@ -1,0 +1,82 @@
+// Keeps the order of a client's publishes on a topic (P-22) although they take two ways: a RETAIN
+// message passes the shard of its topic (P-24), and any other goes to its destinations directly.
+//
+// A publish waits, unread, while an earlier one of its client, topic and QoS may be on the other
+// way. So only a change of the way stops a stream. Tables hold the number of the last publish on
+// each way, by a hash of those three. A collision only causes a needless wait.
+//
+// Only a cluster uses this class. Thread: the front's. Pure.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <vector>
+
+#include "broker/front/connections/lifecycle.h"
+#include "broker/front/shards/held_leases.h"
+#include "broker/front/shards/ordered_publishes.h"
+#include "broker/front/shards/pending_acks.h"
+#include "broker/mqtt/frame.h"
+
+namespace godwit::front {
+
+class PublishOrder {
+ public:
+  struct Needs {
+    const FrontSettings& settings;
+    ConnectionTable& connections;
+    const HeldLeases& leases;
+    OrderedPublishes& ordered;
+    PendingAcks& pending_acks;
+    Lifecycle& lifecycle;
+    ShardLink& link;
+    Wire& wire;
+  };
+  explicit PublishOrder(const Needs& needs) : needs_(needs) {}
+
+  // Returns true if this packet of an open connection has to wait; it is read again after a
+  // ResumeInput.
+  [[nodiscard]] bool holds(Connection& connection, const mqtt::Frame& frame, Instant now) {
+    constexpr unsigned kQosAndRetainBits = 0x07;
+    return frame.type == mqtt::PacketType::kPublish && (frame.flags & kQosAndRetainBits) != 0 &&
+           holds_publish(connection, frame, now);
+  }
+  // Ends a wait of OrderedPublishes. If its messages may not have arrived, the clients that wait
+  // for their PUBACK are disconnected.
+  void end_wait(std::uint64_t number, bool have_arrived);
+  // Call this after the answers of shards.
+  void advance(Instant now);
+
+ private:
+  // The numbers of the last publishes with one hash.
+  struct Last {
+    std::uint64_t direct = 0;
+    std::uint64_t ordered = 0;
+  };
+  enum class Table : std::uint8_t {
+    kAtLeastOnce,  // It has the numbers of PendingAcks; the others have those of `count_`.
+    kExactlyOnce,
+    kEarly,  // QoS 1 publishes that are acknowledged before they arrive (P-16).
+  };
+
+  [[nodiscard]] bool holds_publish(Connection& connection, const mqtt::Frame& frame, Instant now);
+  // These functions arrange for the connection to be resumed if they return true.
+  [[nodiscard]] bool waits_for_acks(const Connection& connection, std::uint64_t last);
+  [[nodiscard]] bool waits_for_early(const Connection& connection, Last& last, bool ordered,
+                                     Instant now);
+  [[nodiscard]] bool waits_for_exchanges(const Connection& connection, Last& last, bool ordered,
+                                         Instant now);
+  [[nodiscard]] Last& last_of(Table table, std::size_t hash);
+  // A shard is down if it gives no lease, and this front goes on without it.
+  [[nodiscard]] bool is_down(ShardId shard, Instant now) const;
+  [[nodiscard]] bool is_a_shard_down(Instant now) const;
+  void resume(ConnectionId id);
+
+  Needs needs_;
+  std::array<std::vector<Last>, 3> tables_;  // Each is empty until it is used.
+  std::uint64_t count_ = 0;
+  std::vector<ConnectionId> without_room_;  // These wait while OrderedPublishes is full.
+};
+
+}  // namespace godwit::front
