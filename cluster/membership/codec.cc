@@ -12,13 +12,13 @@ namespace godwit::membership {
 
 namespace {
 
-// Only a broken peer sends a larger ballot, version or id. Adding 1 to a smaller one is safe.
+// Only a broken peer sends a larger ballot or version. Adding 1 to a smaller one is safe.
 constexpr std::uint64_t kNumberMax = std::uint64_t{1} << 56U;
 // The state of a thousand shards takes a twentieth of this.
 constexpr std::size_t kEncodedBytesMax = std::size_t{1} << 20U;
 
 constexpr std::size_t kAddressBytesMax = 300;
-constexpr std::size_t kReachedMax = kSeeds + kNodesMax + kStrangersMax;
+constexpr std::size_t kReachedMax = kSeeds + kNodesMax + kStrangersMax + kEdgesMax;
 
 // --- writing -------------------------------------------------------------------------------------
 
@@ -51,6 +51,14 @@ void write(const State& state, v1::State& to) {
   for (const raft::Configuration& target : state.placement) {
     to.add_placement(std::string(as_text(target.encode())));
   }
+  for (const Node& edge : state.edges) {
+    v1::Edge& one = *to.add_edges();
+    one.set_id(edge.id.value());
+    one.set_disk(std::string(as_text(edge.disk)));
+    one.set_address(edge.address);
+  }
+  to.set_last_edge(state.last_edge.value());
+  to.set_edge_changes(state.edge_changes);
 }
 
 // --- reading -------------------------------------------------------------------------------------
@@ -74,16 +82,18 @@ bool read(const v1::Foundation& from, Foundation& foundation) {
   return foundation.ballot <= kNumberMax && read(from.founder(), foundation.founder);
 }
 
+bool is_address(const std::string& text) {
+  const auto is_visible = [](char letter) { return letter > ' ' && letter <= '~'; };
+  return !text.empty() && text.size() <= kAddressBytesMax && std::ranges::all_of(text, is_visible);
+}
+
 // Returns an empty address if the node has none that fits its place.
 Address address_of(const v1::Node& node, const Shape& shape) {
   if (node.place() <= kSeeds) {
     const bool is_seed = node.place() > 0 && node.place() <= shape.seeds.size();
     return is_seed ? shape.seeds[node.place() - 1] : Address();
   }
-  const auto is_visible = [](char letter) { return letter > ' ' && letter <= '~'; };
-  const bool fits = node.place() <= kSeeds + kNodesMax &&
-                    node.address().size() <= kAddressBytesMax &&
-                    std::ranges::all_of(node.address(), is_visible);
+  const bool fits = node.place() <= kSeeds + kNodesMax && is_address(node.address());
   return fits ? node.address() : Address();
 }
 
@@ -97,6 +107,28 @@ bool read_nodes(const v1::State& from, const Shape& shape, State& state) {
       return false;
     }
     state.nodes.push_back(std::move(node));
+  }
+  return true;
+}
+
+// A changed configuration may give a seed the address of an edge node, so that is no damage.
+bool read_edges(const v1::State& from, State& state) {
+  state.last_edge = NodeId(from.last_edge());
+  state.edge_changes = from.edge_changes();
+  const bool may_have_edges = is_edge(state.last_edge) && state.level() >= kScaleLevel;
+  if (std::cmp_greater(from.edges_size(), kEdgesMax) || state.edge_changes >= state.version ||
+      (state.last_edge != NodeId() && !may_have_edges)) {
+    return false;
+  }
+  for (const v1::Edge& one : from.edges()) {
+    Node edge{.id = NodeId(one.id()), .address = one.address()};
+    const bool is_in_order = state.edges.empty() || edge.id > state.edges.back().id;
+    if (!read(one.disk(), edge.disk) || edge.disk == kUnknownDisk || !is_in_order ||
+        !is_edge(edge.id) || edge.id > state.last_edge || !is_address(edge.address) ||
+        state.find_edge(edge.address) != nullptr) {
+      return false;
+    }
+    state.edges.push_back(std::move(edge));
   }
   return true;
 }
@@ -127,21 +159,26 @@ bool read(const v1::State& from, const Shape& shape, State& state) {
   state.last_node = NodeId(from.last_node());
   return std::cmp_less_equal(from.nodes_size(), kNodesMax) &&
          std::cmp_equal(from.placement_size(), shape.groups) && state.version > 0 &&
-         state.version <= kNumberMax && state.last_node.value() <= kNumberMax &&
-         state.founders > 0 && state.founders <= shape.seeds.size() &&
+         state.version <= kNumberMax && state.last_node < kFirstEdgeNode && state.founders > 0 &&
+         state.founders <= shape.seeds.size() &&
          (state.stored_level == 0 || state.stored_level == kScaleLevel) &&
          read(from.foundation(), state.foundation) && read_nodes(from, shape, state) &&
-         read_placement(from, state);
+         read_placement(from, state) && read_edges(from, state);
 }
 
-bool read_conditions(const std::string& from, const Shape& shape, std::vector<Condition>& to) {
+bool read_conditions(const std::string& from, std::size_t groups, std::vector<Condition>& to) {
   for (const char condition : from) {
     if (static_cast<unsigned char>(condition) >= kConditions) {
       return false;
     }
     to.push_back(static_cast<Condition>(condition));
   }
-  return to.size() == shape.groups;
+  return to.size() == groups;
+}
+
+bool fits_role(const v1::Report& report) {
+  return (report.node() == 0 || is_edge(NodeId(report.node())) == report.is_edge()) &&
+         !(report.is_edge() && report.has_state());
 }
 
 }  // namespace
@@ -197,6 +234,8 @@ Bytes encode(const Report& report) {
   message.set_promised_level(report.promised_level);
   message.set_spare(report.spare.value());
   message.set_copied_bytes(report.copied_bytes);
+  message.set_is_edge(report.is_edge);
+  message.set_edge_changes(report.edge_changes);
   if (report.state) {
     write(*report.state, *message.mutable_state());
   }
@@ -228,7 +267,7 @@ std::optional<Report> decode_report(ByteView bytes, const Shape& shape) {
   v1::Report message;
   if (!parse(bytes, message) || std::cmp_greater(message.reached_size(), kReachedMax) ||
       std::cmp_greater(std::max(message.lagging_size(), message.unsettled_size()), shape.groups) ||
-      message.zone().size() > kZoneBytesMax) {
+      message.zone().size() > kZoneBytesMax || !fits_role(message)) {
     return std::nullopt;
   }
   Report report{.number = message.number(),
@@ -243,7 +282,9 @@ std::optional<Report> decode_report(ByteView bytes, const Shape& shape) {
                 .known_level = message.known_level(),
                 .promised_level = message.promised_level(),
                 .spare = raft::ReplicaId(message.spare()),
-                .copied_bytes = message.copied_bytes()};
+                .copied_bytes = message.copied_bytes(),
+                .is_edge = message.is_edge(),
+                .edge_changes = message.edge_changes()};
   for (const std::uint64_t node : message.reached()) {
     report.reached.emplace_back(node);
   }
@@ -260,7 +301,7 @@ std::optional<Report> decode_report(ByteView bytes, const Shape& shape) {
   const bool has_spare = message.spare() > kSeeds && message.spare() != UINT64_MAX;
   const bool is_valid =
       read(message.disk(), report.disk) && read(message.foundation(), report.foundation) &&
-      read_conditions(message.replicas(), shape, report.replicas) &&
+      read_conditions(message.replicas(), report.is_edge ? 0 : shape.groups, report.replicas) &&
       report.is_applicant() == (report.node == NodeId()) && has_spare &&
       report.disk != kUnknownDisk &&
       (!message.has_state() ||

@@ -18,6 +18,9 @@ std::optional<Wait> hindrance_of_founding(const Peers& peers, const Shape& shape
     if (obstacle && !planted(Mutant::kFoundsDespiteSilence)) {
       return Wait{*obstacle, seed};
     }
+    if (peer.report.is_edge) {
+      return Wait{Obstacle::kStorageAddress, seed};
+    }
     if (peer.report.has_remains) {
       return Wait{Obstacle::kRemains, seed};
     }

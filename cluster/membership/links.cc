@@ -1,6 +1,7 @@
 #include "cluster/membership/links.h"
 
 #include <algorithm>
+#include <set>
 
 namespace godwit::membership {
 
@@ -47,8 +48,46 @@ void Links::look_for_member(Link& link, const State& state, const Node& node, In
   link.absent_since = link.absent_since.value_or(now);
   const bool has_stopped =
       link.heard && link.heard->is_stopping && is_member(state, node, *link.heard);
-  link.is_gone = has_stopped || (report != nullptr && report->is_applicant()) ||
+  link.is_gone = has_stopped || (report != nullptr && report->is_applicant() && !report->is_edge) ||
                  now - *link.absent_since >= patience_;
+}
+
+void Links::look_for_edges(const State& state, Duration patience, Instant now) {
+  const raft::Configuration& meta = state.placement.at(kMetaGroup.value());
+  std::size_t voters = 0;
+  std::set<NodeId> reached;
+  for (const Node& node : state.nodes) {
+    const Report* report = report_of(state, node);
+    if (report != nullptr) {
+      reached.insert(report->reached.begin(), report->reached.end());
+    }
+    voters += (report != nullptr || node.address == self_) && votes_on(meta, node.id) ? 1 : 0;
+  }
+  // A node that is cut off cannot tell who is silent, so that time does not count.
+  const bool is_cut_off = 2 * voters <= meta.voters().size();
+  for (auto& [address, link] : links_) {
+    const Node* edge = state.find_member(address);
+    const NodeId id = edge != nullptr && is_edge(edge->id) ? edge->id : NodeId();
+    if (std::exchange(link.edge, id) != id) {
+      link.absent_since.reset();
+      link.is_gone = false;
+    }
+    if (edge == nullptr || id == NodeId()) {
+      continue;
+    }
+    const bool was_heard = link.heard && link.heard->disk == edge->disk;
+    const bool may_run =
+        is_cut_off || reached.contains(id) || (was_heard && link.report() != nullptr);
+    link.absent_since = may_run ? std::nullopt : std::optional(link.absent_since.value_or(now));
+    link.is_gone =
+        link.absent_since && (link.report() != nullptr || (was_heard && link.heard->is_stopping) ||
+                              now - *link.absent_since >= patience);
+  }
+}
+
+const Report* Links::report_of(const State& state, const Node& node) const {
+  const Report* report = report_from(node.address);
+  return report != nullptr && is_member(state, node, *report) ? report : nullptr;
 }
 
 Links::Link* Links::find(const Address& address) {
@@ -72,11 +111,19 @@ void Links::disconnected(const Address& address, Contact why) {
   }
 }
 
+bool Links::has_room_for(const Address& address, const Report& report) const {
+  const auto is_such_a_stranger = [&](const auto& one) {
+    return !one.second.is_expected && one.second.heard &&
+           one.second.heard->is_edge == report.is_edge;
+  };
+  const auto known = links_.find(address);
+  return (known != links_.end() && (known->second.is_expected || is_such_a_stranger(*known))) ||
+         std::cmp_less(std::ranges::count_if(links_, is_such_a_stranger),
+                       report.is_edge ? kEdgeStrangersMax : kStrangersMax);
+}
+
 void Links::hear(const Address& from, const ProcessId& process, Report report) {
-  const auto is_stranger = [](const auto& one) { return !one.second.is_expected; };
-  if (!links_.contains(from) &&
-      (from == self_ ||
-       std::cmp_greater_equal(std::ranges::count_if(links_, is_stranger), kStrangersMax))) {
+  if (from == self_ || !has_room_for(from, report)) {
     return;
   }
   Link& link = links_[from];
@@ -105,8 +152,9 @@ std::vector<std::pair<Address, Report>> Links::take_reports(const Report& own,
     }
     Report report = own;
     // An earlier version would take the state, and drop its level.
-    if (const Report* heard = link.report();
-        heard != nullptr && heard->version < own.version && state && heard->knows(state->level())) {
+    if (const Report* heard = link.report(); !own.is_edge && heard != nullptr &&
+                                             heard->version < own.version && state &&
+                                             heard->knows(state->level())) {
       report.state = state;
     }
     if (link.told != report || now >= link.repeat_at) {

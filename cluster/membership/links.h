@@ -34,6 +34,9 @@ class Links {
   void expect(const std::vector<Address>& addresses);
   // Lets time pass. `state` is null for an applicant.
   void look(const State* state, Instant now);
+  // An edge node that no storage node hears is gone after `patience`. It is gone at once if it has
+  // said that it stops, or if another process has its address.
+  void look_for_edges(const State& state, Duration patience, Instant now);
 
   // Notes that this node has reached a process under the address. Only the reports of that process
   // count, so a process that merely claims the name changes nothing.
@@ -67,6 +70,7 @@ class Links {
     std::optional<Instant> quiet_since;   // No report has come since this look.
     std::optional<Instant> absent_since;  // The member has had no valid report since this look.
     bool is_gone = false;
+    NodeId edge;  // The edge node that the last two fields speak of, or 0.
     std::optional<Report> told;
     Instant repeat_at;
 
@@ -76,6 +80,9 @@ class Links {
   };
 
   [[nodiscard]] Link* find(const Address& address);
+  [[nodiscard]] const Report* report_of(const State& state, const Node& node) const;
+  // Returns whether a report from this address keeps the number of strangers within its bound.
+  [[nodiscard]] bool has_room_for(const Address& address, const Report& report) const;
   void look_for_member(Link& link, const State& state, const Node& node, Instant now) const;
 
   const Address self_;

@@ -15,7 +15,7 @@ Membership::Membership(const Self& self, Record record, Random& random)
       newest_(record_.state),
       promised_level_(record_.promised_level),
       links_(self.address, self.patience),
-      facts_{std::vector<LocalReplica>(self.shape.groups)} {
+      facts_{std::vector<LocalReplica>(self.is_edge ? 0 : self.shape.groups)} {
   draw_spare();
   expect_members();
 }
@@ -39,11 +39,11 @@ void Membership::hear(const Address& from, const ProcessId& process, Report repo
 
 void Membership::learn_from(const Address& address) {
   const Report* report = links_.report_from(address);
-  if (report == nullptr || !report->state || !newest_) {
+  if (report == nullptr || !report->state || report->is_edge || !newest_) {
     return;
   }
   const State& state = *report->state;
-  const Node* own = state.find(self_.address);
+  const Node* own = state.find_member(self_.address);
   const Node* sender = newest_->find(address);
   // All clusters from before the meta group have the same foundation, and differ in their disks.
   const bool is_ours =
@@ -67,7 +67,7 @@ void Membership::ask_for(const Removal& removal, Instant now) {
 }
 
 void Membership::promise_level() {
-  if (newest_ && !needs_mark() && !hindrance_of_rising(*newest_, peers())) {
+  if (newest_ && !self_.is_edge && !needs_mark() && !hindrance_of_rising(*newest_, peers())) {
     promised_level_ = kScaleLevel;
   }
 }
@@ -83,6 +83,9 @@ void Membership::see(LocalFacts facts, Instant now) {
   facts_ = std::move(facts);
   expect_members();
   links_.look(record_.state ? &*record_.state : nullptr, now);
+  if (newest_) {
+    links_.look_for_edges(*newest_, self_.edge_patience, now);
+  }
   const Node* asked = removal_ && newest_ ? newest_->find(removal_->node) : nullptr;
   if (asked == nullptr || asked->is_retiring || now >= removal_ends_) {
     removal_.reset();
@@ -90,7 +93,7 @@ void Membership::see(LocalFacts facts, Instant now) {
   if (!newest_ || newest_->level() > kFirstLevel || now >= level_request_ends_) {
     level_request_ends_.reset();
   }
-  if (newest_ && !needs_mark() && count_promises(*newest_, links_.peers()) > 0) {
+  if (newest_ && !self_.is_edge && !needs_mark() && count_promises(*newest_, links_.peers()) > 0) {
     promise_level();
   }
 }
@@ -114,6 +117,9 @@ void Membership::expect_members() {
   if (const State* state = record_.state ? &*record_.state : state_of_others()) {
     std::ranges::transform(state->nodes, std::back_inserter(addresses), &Node::address);
   }
+  if (record_.state) {
+    std::ranges::transform(record_.state->edges, std::back_inserter(addresses), &Node::address);
+  }
   links_.expect(addresses);
 }
 
@@ -132,6 +138,7 @@ std::optional<Change> Membership::take_change() {
   Change change{.record = newest_ ? Record{record_.pledge, record_.node, newest_}
                                   : apply_for_membership()};
   change.record.promised_level = promised_level_;
+  change.record.is_orphaned = record_.is_orphaned || is_orphaned();
   add_replicas(change);
   if (change.record == record_ && change.groups.empty()) {
     return std::nullopt;
@@ -144,14 +151,17 @@ std::optional<Change> Membership::take_change() {
 Record Membership::apply_for_membership() const {
   const Peers all = peers();
   if (const State* state = state_of_others()) {
-    const Node* node = state->find(self_.address);
+    const Node* node = state->find_member(self_.address);
     return node != nullptr && is_admitted(*state, *node, all.at(self_.address).report)
                ? Record{record_.pledge, node->id, *state}
                : record_;
   }
-  // A member shows its state when it has heard that this node has none.
-  const auto is_founded = [](const auto& one) { return !one.second.report.is_applicant(); };
-  if (std::ranges::any_of(all, is_founded)) {
+  // A member shows its state when it has heard that this node has none. An edge node may have
+  // outlived its cluster, so it keeps no new one from being founded.
+  const auto is_founded = [](const auto& one) {
+    return !one.second.report.is_applicant() && !one.second.report.is_edge;
+  };
+  if (self_.is_edge || std::ranges::any_of(all, is_founded)) {
     return record_;
   }
   FoundingStep step = found(self_.address, all, self_.shape);
@@ -159,6 +169,24 @@ Record Membership::apply_for_membership() const {
     return {record_.pledge, step.founded->find(self_.address)->id, std::move(step.founded)};
   }
   return {.pledge = step.pledge.value_or(record_.pledge), .has_data = record_.has_data};
+}
+
+bool Membership::is_orphaned() const {
+  if (!self_.is_edge || !newest_) {
+    return false;
+  }
+  std::size_t foreign = 0;
+  for (const Node& node : newest_->nodes) {
+    const Report* report = links_.report_from(node.address);
+    if (report != nullptr && is_member(*newest_, node, *report)) {
+      return false;
+    }
+    foreign +=
+        report != nullptr && !report->is_applicant() && report->foundation != newest_->foundation
+            ? 1
+            : 0;
+  }
+  return 2 * foreign > newest_->nodes.size();
 }
 
 // A replica that has forgotten what it acknowledged must not return under its id (P-13). So an id
@@ -183,6 +211,25 @@ void Membership::add_replicas(Change& change) const {
 
 // --- the view of all nodes -----------------------------------------------------------------------
 
+// Nobody asks which edge nodes hear each other, and each change would cost a report to all nodes.
+std::vector<NodeId> Membership::reached() const {
+  std::vector<NodeId> nodes;
+  links_.for_each_report([&](const Report& heard) {
+    if (!heard.is_applicant() && !heard.is_edge) {
+      nodes.push_back(heard.node);
+    }
+  });
+  if (newest_ && !self_.is_edge) {
+    for (const Node& edge : newest_->edges) {
+      if (const Report* heard = links_.report_from(edge.address);
+          heard != nullptr && heard->disk == edge.disk) {
+        nodes.push_back(edge.id);
+      }
+    }
+  }
+  return nodes;
+}
+
 Report Membership::own_report() const {
   Report report{.disk = self_.disk,
                 .node = record_.node,
@@ -193,17 +240,15 @@ Report Membership::own_report() const {
                 .is_stopping = facts_.is_stopping,
                 .lacks_space = facts_.lacks_space,
                 .zone = self_.zone,
+                .reached = reached(),
                 .removal = removal_,
                 .needs_level = level_request_ends_.has_value(),
                 .known_level = self_.known_level,
                 .promised_level = record_.has_data ? self_.store_level : record_.promised_level,
                 .spare = spare_,
-                .copied_bytes = facts_.copied_bytes};
-  links_.for_each_report([&](const Report& heard) {
-    if (!heard.is_applicant()) {
-      report.reached.push_back(heard.node);
-    }
-  });
+                .copied_bytes = facts_.copied_bytes,
+                .is_edge = self_.is_edge,
+                .edge_changes = record_.state ? record_.state->edge_changes : 0};
   for (std::uint32_t group = 0; group < facts_.replicas.size(); ++group) {
     const LocalReplica& replica = facts_.replicas[group];
     report.replicas.push_back(replica.condition);
@@ -226,14 +271,36 @@ Peers Membership::peers() const {
 const State* Membership::state_of_others() const {
   const State* newest = nullptr;
   links_.for_each_report([&](const Report& report) {
-    if (report.state && (newest == nullptr || report.version > newest->version)) {
+    if (report.state && !report.is_edge &&
+        (newest == nullptr || report.version > newest->version)) {
       newest = &*report.state;
     }
   });
   return newest;
 }
 
+std::optional<Wait> Membership::wait_of_edge_applicant() const {
+  const State* state = state_of_others();
+  if (const auto obstacle =
+          state != nullptr ? hindrance_of_edge(*state, self_.address, self_.shape) : std::nullopt) {
+    return Wait{*obstacle, self_.address};
+  }
+  // Any storage node may be the meta leader. One that refuses says more than one that is silent.
+  std::optional<Wait> wait;
+  for (const auto& [address, peer] : links_.peers()) {
+    const auto obstacle = obstacle_of(peer.contact);
+    if (obstacle && (state == nullptr || state->find(address) != nullptr) &&
+        (!wait || (wait->obstacle == Obstacle::kSilent && obstacle != Obstacle::kSilent))) {
+      wait = Wait{*obstacle, address};
+    }
+  }
+  return wait;
+}
+
 Decision Membership::decide() const {
+  if (self_.is_edge) {
+    return {.wait = newest_ ? std::nullopt : wait_of_edge_applicant()};
+  }
   const Peers all = peers();
   if (!newest_) {
     const State* state = state_of_others();

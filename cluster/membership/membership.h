@@ -33,6 +33,9 @@ struct Self {
   Duration patience = std::chrono::minutes(1);
   std::uint32_t known_level = kScaleLevel;  // Only a test pretends to be an earlier version.
   std::uint32_t store_level = kFirstLevel;  // The store has this mark at the start.
+  bool is_edge = false;  // The node gets no replicas, and `disk` is new for each process.
+  // An edge node is dropped when no storage node has heard it for this long.
+  Duration edge_patience = std::chrono::minutes(1);
 };
 
 // One replica of this node. Its id is 0 if the node has none of the group.
@@ -45,7 +48,7 @@ struct LocalReplica {
 
 // LocalFacts is what the owner knows of this node. Report explains the fields.
 struct LocalFacts {
-  std::vector<LocalReplica> replicas;  // By group.
+  std::vector<LocalReplica> replicas;  // By group. An edge node has none.
   std::uint64_t copied_bytes = 0;
   bool is_stopping = false;
   bool lacks_space = false;
@@ -93,14 +96,15 @@ class Membership {
   [[nodiscard]] std::vector<std::pair<Address, Report>> take_reports(Instant now) {
     return links_.take_reports(own_report(), record_.state, now);
   }
-  // For an applicant, the result has no next state.
+  // For an applicant and for an edge node, the result has no next state.
   [[nodiscard]] Decision decide() const;
 
   [[nodiscard]] const Self& self() const { return self_; }
   [[nodiscard]] const Record& record() const { return record_; }
   // Returns whether the owner has to mark the store with kScaleLevel before it writes anything.
   [[nodiscard]] bool needs_mark() const {
-    return promised_level_ >= kScaleLevel || (newest_ && newest_->level() >= kScaleLevel);
+    return !self_.is_edge &&
+           (promised_level_ >= kScaleLevel || (newest_ && newest_->level() >= kScaleLevel));
   }
   [[nodiscard]] Peers peers() const;
   // Returns the addresses that this node has to dial.
@@ -112,13 +116,17 @@ class Membership {
   void learn_from(const Address& address);
   // Returns the newest state that any peer has shown to this applicant, or null.
   [[nodiscard]] const State* state_of_others() const;
-  // A member dials the members. An applicant dials the seeds, and the members that these name.
+  // A member dials the members. An applicant dials the seeds, and the storage nodes that they name.
   void expect_members();
   [[nodiscard]] Condition condition_of(raft::GroupId group, const LocalReplica& replica) const;
   // Returns the record that this applicant has to write next, which may be the one that it has.
   [[nodiscard]] Record apply_for_membership() const;
   void add_replicas(Change& change) const;
   void draw_spare();
+  [[nodiscard]] std::vector<NodeId> reached() const;
+  [[nodiscard]] std::optional<Wait> wait_of_edge_applicant() const;
+  // See Record::is_orphaned.
+  [[nodiscard]] bool is_orphaned() const;
 
   const Self self_;
   Random& random_;

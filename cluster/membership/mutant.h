@@ -1,4 +1,4 @@
-// The planted bugs of this room (base/mutant.h). tests/sim/member finds them.
+// The planted bugs of this room (base/mutant.h). The simulators in tests/sim find them.
 #pragma once
 
 #include <cstdint>
@@ -26,6 +26,7 @@ enum class Mutant : std::uint32_t {
   kRemovesBelowThree = 526,        // A removal needs no consent to fewer than three nodes.
   kStopsBeforeSettled = 527,       // A node ends as soon as the placement has no votes for it.
   kVotesNeverReturn = 528,         // Votes are not balanced.
+  kReusesEdgeId = 540,             // An edge node gets the id of the former process at its address.
 };
 
 }  // namespace godwit::membership

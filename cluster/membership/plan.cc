@@ -54,7 +54,8 @@ class Planner {
         return {.next = std::move(next)};
       }
     }
-    return {.wait = wait_};
+    std::optional<State> next = change_edges();
+    return {std::move(next), wait_};
   }
 
  private:
@@ -104,6 +105,9 @@ class Planner {
   // Returns why the process at an address is not `node`, which is null if no member has the
   // address. Returns nothing if it is that node, or if it soon will be a member.
   [[nodiscard]] std::optional<Obstacle> stranger(const Node* node, const Report& report) const {
+    if (report.is_edge) {
+      return Obstacle::kStorageAddress;
+    }
     if (report.is_applicant()) {
       if (!report.knows(state_.level())) {
         return Obstacle::kOutdated;
@@ -256,7 +260,7 @@ class Planner {
         node != state_.nodes.end()) {
       return drop(*node);
     }
-    for (const Node& asker : state_.nodes) {
+    for (const Node& asker : state_.members()) {
       const Report* report = report_of(state_, peers_, asker);
       if (report != nullptr && report->removal && !judge(*report->removal, state_, peers_)) {
         State next = state_;
@@ -295,7 +299,8 @@ class Planner {
 
   [[nodiscard]] std::optional<State> add_node() {
     for (const auto& [address, peer] : peers_) {
-      if (peer.contact != Contact::kReports || state_.find(address) != nullptr) {
+      if (peer.contact != Contact::kReports || peer.report.is_edge ||
+          state_.find_member(address) != nullptr) {
         continue;
       }
       if (const auto obstacle = stranger(nullptr, peer.report); obstacle != Obstacle::kEmpty) {
@@ -343,6 +348,46 @@ class Planner {
     return next;
   }
 
+  // --- edge nodes --------------------------------------------------------------------------------
+
+  [[nodiscard]] std::optional<State> change_edges() {
+    State next = state_;
+    std::erase_if(next.edges, [&](const Node& edge) {
+      return peer_at(peers_, edge.address).is_gone || state_.find(edge.address) != nullptr;
+    });
+    for (const auto& [address, peer] : peers_) {
+      if (peer.contact == Contact::kReports && peer.report.is_applicant()) {
+        add_edge(address, peer.report, next);
+      }
+    }
+    ++next.version;
+    ++next.edge_changes;
+    return next.edges != state_.edges ? std::optional(std::move(next)) : std::nullopt;
+  }
+
+  // A second attachment under an id ends the first one without waiting for its lease (P-7). No disk
+  // shows that the former process has ended, so each process gets an id of its own.
+  void add_edge(const Address& address, const Report& applicant, State& next) {
+    if (const Node* edge = next.find_edge(address)) {
+      wait_for(edge->disk != applicant.disk ? std::optional(Obstacle::kStillRuns) : std::nullopt,
+               address);
+      return;
+    }
+    if (!applicant.is_edge || applicant.is_stopping) {
+      return;
+    }
+    if (const auto obstacle = hindrance_of_edge(next, address, shape_)) {
+      wait_for(obstacle, address);
+      return;
+    }
+    next.last_edge = std::max(kFirstEdgeNode, NodeId(next.last_edge.value() + 1));
+    next.edges.push_back({next.last_edge, Place(), applicant.disk, address});
+    if (const Node* former = planted(Mutant::kReusesEdgeId) ? state_.find_edge(address) : nullptr) {
+      next.edges.back().id = former->id;
+      std::ranges::sort(next.edges, {}, &Node::id);
+    }
+  }
+
   const State& state_;
   const Peers& peers_;
   const Shape& shape_;
@@ -362,7 +407,23 @@ bool is_admitted(const State& state, const Node& node, const Report& applicant) 
       (applicant.foundation == state.foundation || planted(Mutant::kIgnoresOwnPledge) ||
        planted(Mutant::kFoundsWithoutPledges));
   return node.disk == applicant.disk && !applicant.has_data &&
+         is_edge(node.id) == applicant.is_edge &&
          (node.id.value() > state.founders || may_be_founder);
+}
+
+std::optional<Obstacle> hindrance_of_edge(const State& state, const Address& address,
+                                          const Shape& shape) {
+  if (state.find(address) != nullptr || std::ranges::count(shape.seeds, address) > 0) {
+    return Obstacle::kStorageAddress;
+  }
+  if (state.level() < kScaleLevel) {
+    return Obstacle::kLowLevel;
+  }
+  if (state.find_edge(address) != nullptr) {
+    return Obstacle::kStillRuns;
+  }
+  const bool is_full = state.edges.size() >= kEdgesMax || state.last_edge == NodeId(UINT32_MAX);
+  return is_full ? std::optional(Obstacle::kEdgesFull) : std::nullopt;
 }
 
 std::optional<Wait> hindrance_of_rising(const State& state, const Peers& peers) {

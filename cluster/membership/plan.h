@@ -26,7 +26,8 @@
 
 namespace godwit::membership {
 
-// At most one field is set. If none is, there is nothing to do, or a report is about to come.
+// If no field is set, there is nothing to do, or a report is about to come. Both are set only if
+// edge nodes come or go while something else waits.
 struct Decision {
   std::optional<State> next;
   std::optional<Wait> wait;
@@ -34,11 +35,15 @@ struct Decision {
 
 // Each decision makes one kind of change, and the first of these that is possible: votes move
 // (votes.h), a member is replaced or renewed, a removal advances (removal.h), a node is added,
-// the feature level rises.
+// the feature level rises, any number of edge nodes go and come.
 [[nodiscard]] Decision plan(const State& state, const Peers& peers, const Shape& shape);
 
 // Returns whether the applicant at the node's address is that node, and only has to learn it.
 [[nodiscard]] bool is_admitted(const State& state, const Node& node, const Report& applicant);
+
+// Returns why the state has no room for a further edge node at the address.
+[[nodiscard]] std::optional<Obstacle> hindrance_of_edge(const State& state, const Address& address,
+                                                        const Shape& shape);
 
 // Returns a member that does not report, or does not know kScaleLevel. No node promises then.
 [[nodiscard]] std::optional<Wait> hindrance_of_rising(const State& state, const Peers& peers);

@@ -23,7 +23,7 @@ const Report* report_of(const State& state, const Peers& peers, const Node& node
 
 const Report* current_report_of(const State& state, const Peers& peers, const Node& node) {
   const Report* report = report_of(state, peers, node);
-  return report != nullptr && report->version == state.version ? report : nullptr;
+  return report != nullptr && report->is_current(state) ? report : nullptr;
 }
 
 bool is_reached(const State& state, const Peers& peers, const Node& node) {

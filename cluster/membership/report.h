@@ -21,9 +21,13 @@ struct Record {
   std::optional<State> state;        // The newest state that the node knows; an applicant has none.
   bool has_data = false;             // The applicant ran alone, and brings its shards (founding.h).
   std::uint32_t promised_level = 0;  // No version below this level opens the store (plan.h).
+  // The storage nodes of this edge node have founded another cluster. This field is not stored.
+  bool is_orphaned = false;
 
   // Returns whether the cluster has removed this node, or has given its address to another disk.
-  [[nodiscard]] bool is_replaced() const { return state && state->find(node) == nullptr; }
+  [[nodiscard]] bool is_replaced() const {
+    return is_orphaned || (state && state->find_member(node) == nullptr);
+  }
   friend bool operator==(const Record&, const Record&) = default;
 };
 
@@ -51,6 +55,8 @@ struct Removal {
 inline constexpr std::size_t kZoneBytesMax = 100;
 // A node exchanges reports with at most this many processes that are neither members nor seeds.
 inline constexpr std::size_t kStrangersMax = 8;
+// Edge nodes are counted apart, so that they keep no storage node out.
+inline constexpr std::size_t kEdgeStrangersMax = kEdgesMax + kStrangersMax;
 
 struct Report {
   std::uint64_t number = 0;  // Each report of a process has a higher number than the one before.
@@ -79,8 +85,14 @@ struct Report {
   raft::ReplicaId spare;
   std::uint64_t copied_bytes = 0;  // Bytes of snapshots that the process has received.
   std::optional<State> state;      // The node's state, if the receiver has reported an older one.
+  bool is_edge = false;            // The report then has no replicas and no state.
+  std::uint64_t edge_changes = 0;  // That of the node's state.
 
   [[nodiscard]] bool is_applicant() const { return version == 0; }
+  // Returns whether the sender's state differs from `other` at most in its edge nodes.
+  [[nodiscard]] bool is_current(const State& other) const {
+    return version - edge_changes == other.version - other.edge_changes;
+  }
   // Returns whether the sender's program can be a node at this feature level.
   [[nodiscard]] bool knows(std::uint32_t level) const {
     return level <= kChangesLevel || level <= known_level;
@@ -113,10 +125,10 @@ using Peers = std::map<Address, Peer>;
 [[nodiscard]] bool is_member(const State& state, const Node& node, const Report& report);
 // Returns the report of the node itself, or null.
 [[nodiscard]] const Report* report_of(const State& state, const Peers& peers, const Node& node);
-// Returns null, too, if the node knows another version of the state.
+// Returns null, too, if the report is not current.
 [[nodiscard]] const Report* current_report_of(const State& state, const Peers& peers,
                                               const Node& node);
-// Returns whether a member that knows the state hears the node.
+// Returns whether a storage node that knows the state hears the node.
 [[nodiscard]] bool is_reached(const State& state, const Peers& peers, const Node& node);
 
 }  // namespace godwit::membership

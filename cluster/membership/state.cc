@@ -14,6 +14,36 @@ const Node* State::find(std::string_view address) const {
   return found == nodes.end() ? nullptr : &*found;
 }
 
+const Node* State::find_edge(NodeId node) const {
+  const auto found = std::ranges::find(edges, node, &Node::id);
+  return found == edges.end() ? nullptr : &*found;
+}
+
+const Node* State::find_edge(std::string_view address) const {
+  const auto found = std::ranges::find(edges, address, &Node::address);
+  return found == edges.end() ? nullptr : &*found;
+}
+
+const Node* State::find_member(NodeId node) const {
+  return is_edge(node) ? find_edge(node) : find(node);
+}
+
+const Node* State::find_member(std::string_view address) const {
+  const Node* node = find(address);
+  return node != nullptr ? node : find_edge(address);
+}
+
+std::vector<Node> State::members() const {
+  std::vector<Node> all = nodes;
+  all.insert(all.end(), edges.begin(), edges.end());
+  return all;
+}
+
+bool State::is_former(NodeId node) const {
+  return node != NodeId() && node <= (is_edge(node) ? last_edge : last_node) &&
+         find_member(node) == nullptr;
+}
+
 raft::ReplicaId State::replica_on(raft::GroupId group, NodeId node) const {
   const raft::Configuration& target = placement.at(group.value());
   for (const auto* members : {&target.voters(), &target.learners()}) {

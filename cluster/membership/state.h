@@ -13,6 +13,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/encoding/edge_ids.h"
 #include "base/ids.h"
 #include "cluster/raft/types/configuration.h"
 
@@ -20,8 +21,10 @@ namespace godwit::membership {
 
 inline constexpr raft::GroupId kMetaGroup{0};
 
-// Every node has a replica of every group, so further nodes would add more work than they take.
+// A storage node has a replica of every group, so further ones would add more work than they take.
 inline constexpr std::size_t kNodesMax = 5;
+// An edge node has no replica, but streams to all other nodes.
+inline constexpr std::size_t kEdgesMax = 32;
 // A group has this many voters, or one in a cluster with fewer nodes (votes.h).
 inline constexpr std::size_t kVoters = 3;
 
@@ -52,13 +55,13 @@ using Place = StrongId<PlaceTag, std::uint32_t>;
 }
 [[nodiscard]] constexpr std::size_t index_of(Place place) { return place.value() - 1; }
 
-// Each directory draws 128 random bits when it is created.
+// Each directory draws 128 random bits when it is created, and an edge node at each start.
 using DiskId = std::array<std::byte, 16>;
 inline constexpr DiskId kUnknownDisk{};
 
 struct Node {
-  NodeId id;  // It stands for one disk, and is never reused.
-  Place place;
+  NodeId id;    // It stands for one disk, and is never reused.
+  Place place;  // 0 for an edge node.
   // The disk is unknown if a store from before the meta group had lost its list of disks.
   DiskId disk{};
   Address address;
@@ -82,14 +85,26 @@ struct State {
   Foundation foundation;
   std::uint64_t version = 0;   // The first is 1, and is in no log.
   std::uint32_t founders = 0;  // The first nodes have the ids from 1 to this number.
-  NodeId last_node;            // The highest id that was ever given.
-  std::vector<Node> nodes;     // In the order of their places.
+  NodeId last_node;            // The highest id that a storage node has ever got.
+  std::vector<Node> nodes;     // The storage nodes, in the order of their places.
   std::vector<raft::Configuration> placement;  // The target of each group, by its id.
   std::uint32_t stored_level = 0;              // It is 0 below kScaleLevel.
+  std::vector<Node> edges;                     // In the order of their ids. They need kScaleLevel.
+  NodeId last_edge;                // The highest id that an edge node has ever got, or 0.
+  std::uint64_t edge_changes = 0;  // So many versions have changed nothing but the edge nodes.
 
-  // Returns null if the node is not a member, or no longer.
+  // Returns null if the node is not a storage node, or no longer.
   [[nodiscard]] const Node* find(NodeId node) const;
   [[nodiscard]] const Node* find(std::string_view address) const;
+  [[nodiscard]] const Node* find_edge(NodeId node) const;
+  [[nodiscard]] const Node* find_edge(std::string_view address) const;
+  // These find a node of either kind.
+  [[nodiscard]] const Node* find_member(NodeId node) const;
+  [[nodiscard]] const Node* find_member(std::string_view address) const;
+  // Returns the storage nodes, and then the edge nodes.
+  [[nodiscard]] std::vector<Node> members() const;
+  // Returns whether the cluster has given this id to a node that is no longer a member.
+  [[nodiscard]] bool is_former(NodeId node) const;
   // Returns the replica that the group should have on the node, or 0. It may be a learner.
   [[nodiscard]] raft::ReplicaId replica_on(raft::GroupId group, NodeId node) const;
   // Returns the number of groups that should have a voter on the node.

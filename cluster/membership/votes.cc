@@ -22,7 +22,7 @@ class VotePlacer {
       if (report != nullptr) {
         holder.zone = report->zone;
         holder.lags = !report->lagging.empty();
-        is_calm_ = is_calm_ && report->version == state.version && report->unsettled.empty() &&
+        is_calm_ = is_calm_ && report->is_current(state) && report->unsettled.empty() &&
                    (holder.standing != Standing::kFit || !holder.lags);
       }
       staying_ += node.is_retiring ? 0 : 1;

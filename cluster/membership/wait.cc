@@ -56,6 +56,15 @@ constexpr std::array<ObstacleText, kObstacles> kObstacleTexts{{
     {"only_vote",
      " has lost the only replica that votes. Start it with the directory that it had. If that is "
      "lost, follow \"Recover from a lost majority\" in docs/operations/backup.md."},
+    {"edges_full",
+     " is not admitted, because a cluster has at most 32 edge nodes. Stop it or another one; an "
+     "edge node that was killed counts for a minute."},
+    {"low_level",
+     " is an edge node, which needs feature level 3. Upgrade all storage nodes, and then run "
+     "`godwit cluster raise-level`."},
+    {"storage_address",
+     " is the address of a storage node, but an edge node runs there. Correct its cluster.role or "
+     "its cluster.self."},
 }};
 
 }  // namespace

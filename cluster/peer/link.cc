@@ -94,7 +94,7 @@ Result<void, Refusal> Link::greeted(const Hello& hello) {
     failed_dials_ = {};
     set_refused(false);
     if (!is_guest(as_)) {
-      common_.probe.peer_is_up();
+      common_.probe.peer_is_up(as_);
       common_.log.info("peer_up", {{"address", address_}});
     }
     common_.receiver.peer_up(known_peer(), accepted->level);
@@ -181,7 +181,7 @@ void Link::rest() {
   }
   if (was_up_) {
     if (!is_guest(as_)) {
-      common_.probe.peer_is_down();
+      common_.probe.peer_is_down(as_);
       common_.log.info("peer_down", {{"address", address_}});
     }
     common_.receiver.peer_down(known_peer());

@@ -27,10 +27,10 @@ namespace godwit::peer {
 class PeerThread final : public Waker, public IncomingStream::Owner {
  public:
   // Limits on the number and the bytes of the sends in the mailbox.
-  static constexpr std::size_t kMailItemsMax = 4096;
+  static constexpr std::size_t kMailItemsMax = 16384;
   static constexpr std::size_t kMailBytesMax = std::size_t{256} * 1024 * 1024;
-  // Limit on the streams that wait for their first message.
-  static constexpr std::size_t kGreetingMax = 64;
+  // Limit on the streams that wait for their first message. All nodes may dial at once.
+  static constexpr std::size_t kGreetingMax = 256;
 
   struct Send {
     NodeId to;

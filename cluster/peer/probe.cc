@@ -24,7 +24,10 @@ auto stream_rows(MetricSheet& sheet, std::string_view name, std::string_view hel
 }  // namespace
 
 Probe::Probe(MetricSheet& sheet)
-    : up_(&sheet.add({MetricKind::kGauge, "godwit_peers_up", "Nodes that can be sent to."})),
+    : up_(&sheet.add(
+          {MetricKind::kGauge, "godwit_peers_up", "Storage nodes that can be sent to."})),
+      edges_up_(&sheet.add(
+          {MetricKind::kGauge, "godwit_edge_peers_up", "Edge nodes that can be sent to."})),
       refusing_(&sheet.add({MetricKind::kGauge, "godwit_peers_refusing",
                             "Nodes that refused the last attempt of this node to connect."})),
       failed_dials_(&sheet.add({kCounter, "godwit_peer_dials_failed_total",

@@ -5,6 +5,7 @@
 
 #include <array>
 
+#include "base/encoding/edge_ids.h"
 #include "base/telemetry/metrics.h"
 #include "cluster/peer/ports/receiver.h"
 #include "cluster/peer/wire/refusal.h"
@@ -15,8 +16,8 @@ class Probe {
  public:
   explicit Probe(MetricSheet& sheet);
 
-  void peer_is_up() { up_->increment(); }
-  void peer_is_down() { up_->decrement(); }
+  void peer_is_up(NodeId node) { (is_edge(node) ? edges_up_ : up_)->increment(); }
+  void peer_is_down(NodeId node) { (is_edge(node) ? edges_up_ : up_)->decrement(); }
   void peers_refusing(std::int64_t more) { refusing_->add(more); }
   void dial_failed() { failed_dials_->increment(); }
   void refused(Refusal why) { refused_[static_cast<std::size_t>(why)]->increment(); }
@@ -33,6 +34,7 @@ class Probe {
 
  private:
   Metric* up_;
+  Metric* edges_up_;
   Metric* refusing_;
   Metric* failed_dials_;
   Metric* receiver_full_;
