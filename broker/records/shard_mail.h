@@ -229,6 +229,7 @@ struct LeaseState {
   // From this time on, they are disconnected.
   Instant owns_sessions_until = Instant::min();
   // From this time on, every publish at QoS 1 or 2 goes to the shard as if it matched (P-1).
+  // If it lies beyond the other times, witnesses vouch for a shard that has no leader.
   Instant knows_routes_until = Instant::min();
 };
 // Tells every front the id of its node. A node that starts with an empty directory is given one

@@ -123,6 +123,7 @@ class Shard {
   void operator()(const records::RetainedBatch& batch);
   void operator()(const records::GroupAssign& assign);
   void operator()(const records::Purge& purge);
+  void operator()(const records::Enrolment& enrolment);
 
   void begin_entry(records::ShardTime time, std::size_t entry_bytes);
   // Makes the connection of `open` the owner of the session.

@@ -3,29 +3,33 @@ add_room(shard_server
           backup/backup_check.cc backup/backup_format.cc backup/backup_intake.cc
           backup/backup_rows.cc backup/backup_source.cc
           client/lane.cc client/shard_client.cc
-          common/command_size.cc common/leases.cc common/probe.cc
+          common/command_size.cc common/leases.cc common/probe.cc common/witnesses.cc
           leader/leadership.cc leader/proposals.cc leader/queue_guard.cc leader/registrar.cc
           leader/replies.cc leader/slices.cc
+          members/former_members.cc
           members/member_probe.cc members/meta_replica.cc members/rebalancer.cc
           members/store_conversion.cc members/stored_member.cc
           payloads/held_input.cc payloads/intake.cc payloads/payload_store.cc payloads/payloads.cc
           payloads/transfers.cc payloads/whole_records.cc
           peers/batch_pieces.cc peers/gossip.cc peers/incoming_snapshots.cc peers/node_routes.cc
           peers/peer_nodes.cc peers/peer_sessions.cc peers/raft_sender.cc peers/reads.cc
-          replica/front_feed.cc replica/shard_replica.cc
+          replica/front_feed.cc replica/outline.cc replica/outline_history.cc
+          replica/shard_replica.cc
           server/answer_router.cc server/batch_exchange.cc server/lane_exchange.cc
           server/leader_balancer.cc server/lease_exchange.cc server/local_shards.cc
           server/membership_driver.cc server/performer.cc server/proposer.cc
-          server/retained_barriers.cc server/shard_server.cc server/shard_storage.cc
+          server/routes/outline_exchange.cc server/routes/retained_barriers.cc
+          server/routes/witness_exchange.cc server/shard_server.cc server/shard_storage.cc
   HEADERS driver_options.h shard_turn.h
           backup/backup_check.h backup/backup_format.h backup/backup_intake.h backup/backup_rows.h
           backup/backup_source.h backup/backup_window.h
           client/lane.h client/namesakes.h client/shard_client.h
           common/busy_shards.h common/command_size.h common/leases.h common/mutant.h common/probe.h
-          common/refused_publishers.h common/request.h common/settings.h
+          common/refused_publishers.h common/request.h common/settings.h common/witnesses.h
           leader/attached_processes.h leader/entry_times.h leader/leader_rules.h leader/leadership.h
           leader/pending_request.h leader/proposals.h leader/queue_guard.h leader/registrar.h
-          leader/replies.h leader/slices.h leader/terms.h
+          leader/outline_feeds.h leader/replies.h leader/slices.h leader/terms.h
+          members/former_members.h
           members/member_probe.h members/meta_replica.h members/rebalancer.h
           members/store_conversion.h members/stored_member.h
           payloads/held_input.h payloads/intake.h payloads/log_uses.h payloads/payload_store.h
@@ -33,10 +37,13 @@ add_room(shard_server
           peers/batch_pieces.h peers/delay.h peers/gossip.h peers/incoming_snapshots.h
           peers/node_routes.h peers/peer_nodes.h peers/peer_sessions.h peers/peers.h
           peers/publisher_epochs.h peers/raft_sender.h peers/reads.h
-          replica/front_feed.h replica/front_routes.h replica/shard_clock.h replica/shard_replica.h
+          replica/front_feed.h replica/front_routes.h replica/known_shards.h replica/outline.h
+          replica/outline_history.h replica/shard_clock.h replica/shard_replica.h
           server/answer_router.h server/batch_exchange.h server/lane_exchange.h
           server/leader_balancer.h server/lease_exchange.h server/local_shards.h
-          server/membership_driver.h server/performer.h server/proposer.h server/retained_barriers.h
+          server/membership_driver.h server/performer.h server/proposer.h
+          server/routes/outline_exchange.h server/routes/retained_barriers.h
+          server/routes/witness_exchange.h
           server/shard_server.h server/shard_storage.h
   MAY_USE base mqtt access session routing records storage shard raft membership replica
   PACKAGES fmt::fmt)

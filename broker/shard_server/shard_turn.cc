@@ -88,7 +88,7 @@ void ShardTurn::apply_routes(Answers& answers) {
 
 void ShardTurn::run() {
   server_->turn();
-  if (!server_->failure().empty()) {
+  if (!server_->shards().failure().empty()) {
     return;
   }
   if (auto work = server_->take_work(); !work.empty()) {

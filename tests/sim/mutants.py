@@ -33,10 +33,11 @@ OF_THE_BROKER = 300  # Bugs from this number on do not concern consensus.
 # These bugs need replicas that are compared, with state snapshots and large payloads: godwit_server_sim.
 OF_SNAPSHOTS = {211, 344, 346, 359, 360, 361, *range(600, 610)}
 # These bugs need several brokers.
-OF_THE_CLUSTER = {*range(332, 337), 340, 341, *range(362, 400), *range(412, 430), 620, 621}
+OF_THE_CLUSTER = {*range(332, 337), 340, 341, *range(362, 400), *range(412, 430), *range(540, 550), 620, 621}
 OF_THE_MODEL = {*range(382, 385), *range(417, 421)}  # These bugs show without any fault.
 OF_MEMBERSHIP = range(500, 520)  # These bugs need disks that vanish.
-OF_SCALING = range(520, 600)  # These bugs need nodes that come and go.
+OF_SCALING = range(520, 540)  # These bugs need nodes that come and go.
+OF_CLUSTER_SCENARIOS = range(610, 620)  # These bugs need a script with edge nodes or witnesses.
 OF_STORMS = {395, 427}  # These bugs need a load that makes a node slow.
 OF_THE_STORE = {422, 423}  # These bugs show without any fault, in a single node with its store.
 # These bugs run only when they are named. They take tens of thousands of seeds or are never found,
@@ -112,9 +113,17 @@ def find_by_scenario(mutant, options):
     return "scenario " + first_match(r"^FAILED (\S+)", said, played[-1] if played else "?")
 
 
+def find_by_cluster_scenario(mutant, options):
+    fine, said = run([str(options.build / "bin" / "cluster_scenarios"), "--gtest_fail_fast",
+                      "--mutant", str(mutant.number)], options)
+    return None if fine else "scenario " + first_match(r"^\[  FAILED  \] (\S+)", said, said[-200:].strip())
+
+
 def find(mutant, options):
     """Returns the scenario or seed that found the bug, or None."""
     found = None
+    if mutant.number in OF_CLUSTER_SCENARIOS:
+        return find_by_cluster_scenario(mutant, options)
     if mutant.number in OF_SNAPSHOTS:
         return find_by_seed("godwit_server_sim", mutant, options)
     if mutant.number in OF_SCALING:

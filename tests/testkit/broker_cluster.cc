@@ -10,26 +10,38 @@ namespace godwit::testkit {
 
 // This time covers elections, attachments and the first leases.
 constexpr Duration kUntilReady = std::chrono::seconds(5);
+constexpr Duration kAwaitedMax = std::chrono::seconds(30);
 
 BrokerCluster::BrokerCluster(const WorldOptions& options, const shard_server::ServerLimits& limits)
-    : options_(options), limits_(limits), network_(1, [this](std::size_t place) {
-        return nodes_.at(place) == nullptr ? nullptr : &node(place).shards().server();
-      }) {
+    : options_(options),
+      limits_(limits),
+      network_(
+          1,
+          [this](std::size_t place) {
+            return nodes_.at(place) == nullptr ? nullptr : &node(place).shards().server();
+          },
+          shard_server::kPlacesMax) {
   std::vector<NodeId> members;
   for (std::size_t place = 0; place < shard_server::kNodes; ++place) {
     members.push_back(shard_server::node_at(place));
   }
-  for (std::size_t place = 0; place < shard_server::kNodes; ++place) {
-    disks_.at(place).node = members[place];
+  for (std::size_t place = 0; place < shard_server::kPlacesMax; ++place) {
+    disks_.at(place).node = shard_server::node_at(place);
     disks_.at(place).members = members;
-    start(place);
+    if (place < shard_server::kNodes) {
+      start(place);
+    } else {
+      disks_.at(place).serial = 1;
+    }
   }
   pass(kUntilReady);
 }
 
 void BrokerCluster::raise_level() {
   for (const auto& one : nodes_) {
-    one->shards().server().members().promise_level();
+    if (one != nullptr) {
+      one->shards().server().members().promise_level();
+    }
   }
   pass(std::chrono::seconds(2));
 }
@@ -39,6 +51,28 @@ void BrokerCluster::start(std::size_t place) {
   WorldOptions options = options_;
   options.process = &process;
   nodes_.at(place) = std::make_unique<FrontWorld>(options);
+}
+
+void BrokerCluster::start_edge(std::size_t place) {
+  disks_.at(place).is_edge = true;
+  start(place);
+}
+
+void BrokerCluster::await_ready(std::size_t place) {
+  for (const Instant end = now_ + kAwaitedMax; !node(place).shards().server().is_ready();
+       pass(kRound)) {
+    ASSERT_LT(now_, end) << "node " << place << " is not ready";
+  }
+}
+
+void BrokerCluster::stop(std::size_t place) {
+  node(place).shards().server().leave();
+  node(place).stop();
+  for (const Instant end = now_ + kAwaitedMax;
+       node(place).connection_count() > 0 || !node(place).shards().kit().may_end(); pass(kRound)) {
+    ASSERT_LT(now_, end) << "node " << place << " does not end";
+  }
+  kill(place);
 }
 
 void BrokerCluster::kill(std::size_t place) {
@@ -56,7 +90,7 @@ void BrokerCluster::stall(std::size_t place, Duration time) {
 
 void BrokerCluster::pass(Duration time) {
   for (const Instant end = now_ + time; now_ < end;) {
-    for (std::size_t place = 0; place < shard_server::kNodes; ++place) {
+    for (std::size_t place = 0; place < shard_server::kPlacesMax; ++place) {
       if (nodes_.at(place) != nullptr && place != stalled_) {
         node(place).settle();
         network_.take_from(place, node(place).shards().kit().take_to_peers(), now_);

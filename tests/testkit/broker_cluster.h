@@ -1,5 +1,5 @@
 // Three brokers with a replica of every shard, in one thread: fronts, shard servers, disks, and a
-// network between them that loses nothing unless a test says so.
+// network between them that loses nothing unless a test says so. Further nodes may join.
 #pragma once
 
 #include <array>
@@ -44,10 +44,19 @@ class BrokerCluster {
   // Changes to these options and limits apply to nodes that start afterwards.
   [[nodiscard]] WorldOptions& options() { return options_; }
   [[nodiscard]] shard_server::ServerLimits& limits() { return limits_; }
+  // At a place from kNodes on, this adds a storage node unless an edge node was there.
   void start(std::size_t place);
+  // Starts an edge node at a place from kNodes on. It needs `raise_level`.
+  void start_edge(std::size_t place);
+  // Lets time pass until the node accepts clients, and expects that within half a minute.
+  void await_ready(std::size_t place);
+  // Stops the node as SIGTERM does, and expects it to end in time. Its clients are destroyed.
+  void stop(std::size_t place);
   void cut_off(std::size_t place, bool is_cut_off) { network_.cut_off(place, is_cut_off); }
   // Cuts the link between two nodes.
   void cut(std::size_t one, std::size_t other) { network_.cut(one, other); }
+  // Cuts all links between these two nodes and the others.
+  void split(std::size_t one, std::size_t other) { network_.split(one, other); }
   // Delays the traffic between two nodes.
   using Streams = shard_server::ServerNetwork::Streams;
   void hold(std::size_t one, std::size_t other, Streams streams = Streams::kBoth) {
@@ -62,9 +71,9 @@ class BrokerCluster {
   WorldOptions options_;
   shard_server::ServerLimits limits_;
   Instant now_{std::chrono::hours(1)};
-  std::array<shard_server::Disk, shard_server::kNodes> disks_;
-  std::array<std::uint8_t, shard_server::kNodes> lives_{};
-  std::array<std::unique_ptr<FrontWorld>, shard_server::kNodes>
+  std::array<shard_server::Disk, shard_server::kPlacesMax> disks_;
+  std::array<std::uint8_t, shard_server::kPlacesMax> lives_{};
+  std::array<std::unique_ptr<FrontWorld>, shard_server::kPlacesMax>
       nodes_;  // Destroyed before the disks.
   shard_server::ServerNetwork network_;
   std::optional<std::size_t> stalled_;

@@ -42,6 +42,17 @@ class FaultyCursor final : public storage::Cursor {
   std::unique_ptr<storage::Cursor> cursor_;
 };
 
+FoundMember begin_as_edge(Disk& disk, std::uint8_t life) {
+  disk.store = {};
+  membership::DiskId id = disk.id();
+  id.back() = std::byte{life};
+  return {.self = {.shape = shape_of(disk.members.size()),
+                   .address = address_at(disk.node.value() - 1),
+                   .disk = id,
+                   .is_edge = true},
+          .replicas = std::vector<FoundReplica>(1)};
+}
+
 }  // namespace
 
 Result<std::optional<Bytes>, storage::StorageError> FaultyStore::get(storage::Table table,
@@ -126,7 +137,10 @@ void NodeKit::start(Disk& disk, std::uint8_t life, const ServerLimits& limits,
   process.bytes.front() = std::byte{life};
   process.bytes[1] = static_cast<std::byte>(disk.node.value());
   commit_cycle_ = std::make_unique<replica::CommitCycle>(disk.store, disk.markers);
-  std::optional<FoundMember> member = disk.is_clustered() ? find_member(disk) : std::nullopt;
+  std::optional<FoundMember> member;
+  if (disk.is_clustered()) {
+    member = disk.is_edge ? begin_as_edge(disk, life) : find_member(disk);
+  }
   server_ = std::make_unique<ShardServer>(
       ServerPorts{store_, *this, *this, probe_, sheet_},
       ServerIdentity{.node = member ? member->record.node : disk.node,
@@ -139,7 +153,8 @@ void NodeKit::start(Disk& disk, std::uint8_t life, const ServerLimits& limits,
                          kWallAtStart + static_cast<std::uint64_t>(now_.time_since_epoch() /
                                                                    std::chrono::milliseconds(1))),
                      .started = now_,
-                     .level = disk.is_clustered() ? membership::kFirstLevel : disk.level},
+                     .level = disk.is_clustered() ? membership::kFirstLevel : disk.level,
+                     .is_edge = disk.is_edge},
       limits, options);
   if (misfit_) {
     return;
@@ -189,7 +204,8 @@ std::optional<FoundMember> NodeKit::find_member(Disk& disk) {
                              .zone = disk.zone,
                              .patience = kGoneAfter,
                              .known_level = disk.known_level,
-                             .store_level = disk.level},
+                             .store_level = disk.level,
+                             .edge_patience = kEdgeGoneAfter},
                     .has_lost_writes = std::exchange(disk.has_lost_writes, false)};
   if (disk.serial == 0 && disk.store.size_bytes() == 0) {
     replica::CommitCycle earlier(disk.store, disk.markers);
@@ -289,6 +305,11 @@ std::vector<Answers::One> NodeKit::round() {
   turn();
   pass(std::chrono::milliseconds(1));
   return answers();
+}
+
+bool NodeKit::may_end() {
+  says_farewell_ = says_farewell_ || server_->is_idle();
+  return says_farewell_ && server_->say_farewell();
 }
 
 void NodeKit::settle() {

@@ -20,6 +20,7 @@ inline constexpr std::uint16_t kShards = 3;
 inline constexpr std::uint16_t kThreads = 2;  // Threads that are told of routes.
 
 inline constexpr Duration kGoneAfter = std::chrono::seconds(3);  // See membership::Self::patience.
+inline constexpr Duration kEdgeGoneAfter = std::chrono::seconds(12);  // Likewise `edge_patience`.
 
 // Places count from 0. The first three are the seeds.
 [[nodiscard]] const membership::Address& address_at(std::size_t place);
@@ -46,6 +47,7 @@ struct Disk {
   storage::MemoryMarkerStore markers;
   // Index of the first unreadable row among those that the state is read from; empty means none.
   std::optional<std::size_t> unreadable_row;
+  bool is_edge = false;  // Each process is an edge node, and begins with an empty store.
 };
 inline constexpr std::string_view kUnreadable = "the disk cannot read";
 
@@ -110,6 +112,8 @@ class NodeKit final : public Clock, public Random, private TurnOutput {
   void settle();
   // Runs one turn and one commit cycle, and returns the answers.
   std::vector<Answers::One> round();
+  // Call it between the turns of a node that stops and has no clients, until it returns true.
+  [[nodiscard]] bool may_end();
 
   [[nodiscard]] ShardServer& server() { return *server_; }
   [[nodiscard]] std::vector<Answers::One> answers();
@@ -156,6 +160,7 @@ class NodeKit final : public Clock, public Random, private TurnOutput {
   std::vector<Finished> finished_;
   std::vector<replica::NewReplica> created_;
   std::optional<Misfit> misfit_;
+  bool says_farewell_ = false;
   std::string problem_;  // The error of the start, if any.
 };
 

@@ -54,7 +54,7 @@ ServerCluster::ServerCluster(std::uint64_t seed, const ServerLimits& limits, Hea
 std::vector<std::size_t> ServerCluster::all() const {
   std::vector<std::size_t> places;
   for (std::size_t node = 0; node < places_; ++node) {
-    if (places_ == kNodes || runs(node)) {
+    if (places_ == kNodes || (runs(node) && !disks_[node].is_edge)) {
       places.push_back(node);
     }
   }
@@ -79,6 +79,20 @@ void ServerCluster::start(std::size_t node) {
   }
   note_problem(node, kits_[node]->problem());
   routes_[node] = routes_of(node);
+}
+
+void ServerCluster::start_edge(std::size_t node) {
+  disks_[node].is_edge = true;
+  start(node);
+}
+
+bool ServerCluster::raise_level() {
+  return until([&] {
+    server(all().front()).members().promise_level();
+    return std::ranges::all_of(all(), [&](std::size_t node) {
+      return server(node).shards().identity().level >= membership::kScaleLevel;
+    });
+  });
 }
 
 Disk ServerCluster::swap_disk(std::size_t node) {
@@ -117,7 +131,7 @@ void ServerCluster::crash(std::size_t node, std::size_t kept) {
 
 std::optional<std::size_t> ServerCluster::leader(ShardId shard) const {
   for (std::size_t node = 0; node < places_; ++node) {
-    if (runs(node) && !network_.is_cut_off(node) &&
+    if (runs(node) && !disks_[node].is_edge && !network_.is_cut_off(node) &&
         kits_[node]->server().shards().leadership(shard) != nullptr) {
       return node;
     }
@@ -196,12 +210,12 @@ void ServerCluster::turn(std::size_t node) {
   for (const Answers::One& answer : kit.answers()) {
     hear(node, answer);
   }
-  note_problem(node, kit.server().failure());
+  note_problem(node, kit.server().shards().failure());
   if (kit.server().members().has_retired()) {
     stop(node);
   }
   if (kit.server().members().membership().record().is_replaced() ||
-      (ends_by_[node] && (kit.server().is_idle() || now_ >= *ends_by_[node]))) {
+      (ends_by_[node] && (kit.may_end() || now_ >= *ends_by_[node]))) {
     crash(node, 0);
   } else if (!hangs_[node]) {
     kit.cycle();

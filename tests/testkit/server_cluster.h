@@ -22,7 +22,7 @@ class ServerCluster {
   // Receives the answers of shard servers to their fronts, except those about routes.
   using Hear = std::function<void(const records::Answer& answer)>;
   // The nodes begin with disks of this serial (Disk::serial). Three of them start. With more
-  // `places`, the functions that speak of all nodes mean those that run.
+  // `places`, the functions that speak of all nodes mean the storage nodes that run.
   ServerCluster(std::uint64_t seed, const ServerLimits& limits, Hear hear, std::uint8_t serial = 0,
                 std::size_t places = kNodes);
 
@@ -40,6 +40,10 @@ class ServerCluster {
   [[nodiscard]] bool stops(std::size_t node) const { return runs(node) && ends_by_[node]; }
   // The node does not run afterwards if it has refused its disk. It also ends when it is replaced.
   void start(std::size_t node);
+  // Makes a place from kNodes on that of an edge node, and starts it. It needs kScaleLevel.
+  void start_edge(std::size_t node);
+  // Returns false if the cluster does not reach membership::kScaleLevel.
+  bool raise_level();
   // Gives a node that does not run an empty disk, and returns its former one.
   Disk swap_disk(std::size_t node);
   // Cuts the link between two nodes, until `mend`.

@@ -16,7 +16,8 @@ constexpr Duration kStep = std::chrono::milliseconds(20);
 }  // namespace
 
 bool ServerNetwork::connected(std::size_t one, std::size_t other) const {
-  const bool is_cut = cut_ == std::pair(one, other) || cut_ == std::pair(other, one);
+  const bool is_cut = cut_ == std::pair(one, other) || cut_ == std::pair(other, one) ||
+                      sides_.at(one) != sides_.at(other);
   return runs(one) && runs(other) && !is_cut_off(one) && !is_cut_off(other) && !is_cut;
 }
 
@@ -35,7 +36,7 @@ std::optional<ServerNetwork::Link> ServerNetwork::link_now(std::size_t from, std
   const std::optional<membership::State>& state =
       server_at_(from)->members().membership().record().state;
   const membership::Self& other = server_at_(to)->members().membership().self();
-  const membership::Node* node = state ? state->find(other.address) : nullptr;
+  const membership::Node* node = state ? state->find_member(other.address) : nullptr;
   const bool is_member = node != nullptr && node->id == id_at(to) && node->may_have(other.disk);
   return Link{is_member ? id_at(to) : NodeId(kFirstGuest + to), id_at(from), id_at(to),
               server_at_(to)->shards().identity().process};
@@ -109,6 +110,9 @@ void ServerNetwork::take_from(std::size_t node, ToPeers to_peers, Instant now) {
     send(node, report, now);
   }
   for (auto& [to, frame] : to_peers.frames) {
+    if (is_edge(to) || is_edge(id_at(node))) {
+      problem_ = "an edge node takes part in a Raft group";
+    }
     const auto place = reached(node, to);
     if (!place || one_of_hundred(faults_.frames_lost)) {
       server.unreachable(to);

@@ -51,6 +51,11 @@ class ServerNetwork {
   [[nodiscard]] bool is_cut_off(std::size_t node) const { return cut_off_.at(node); }
   // Cuts the link between two nodes.
   void cut(std::size_t one, std::size_t other) { cut_ = {one, other}; }
+  // Cuts all links between these two nodes and the others.
+  void split(std::size_t one, std::size_t other) { sides_.at(one) = sides_.at(other) = true; }
+  // Keeps what is sent to a process that stands still, until it goes on.
+  void freeze(std::size_t node, bool is_frozen) { frozen_.at(node) = is_frozen; }
+  [[nodiscard]] bool is_frozen(std::size_t node) const { return frozen_.at(node); }
   // Traffic between two nodes can be held back and arrives afterwards, as with TCP. Raft frames and
   // peer batches have separate streams.
   enum class Streams : std::uint8_t { kBoth, kFrames, kPeerBatches };
@@ -60,6 +65,7 @@ class ServerNetwork {
   }
   void mend() {
     cut_.reset();
+    sides_ = {};
     held_.reset();
   }
   // Reports the end of a process: data on its way to it is lost, and the other nodes are notified.
@@ -109,8 +115,9 @@ class ServerNetwork {
   [[nodiscard]] bool is_under_way(const Sent<Content>& one, Instant now) const {
     constexpr Streams kOther =
         std::is_same_v<Content, replica::Frame> ? Streams::kPeerBatches : Streams::kFrames;
-    return one.due > now || (held_streams_ != kOther && (held_ == std::pair(one.from, one.to) ||
-                                                         held_ == std::pair(one.to, one.from)));
+    return one.due > now || is_frozen(one.to) ||
+           (held_streams_ != kOther &&
+            (held_ == std::pair(one.from, one.to) || held_ == std::pair(one.to, one.from)));
   }
   [[nodiscard]] NodeId id_at(std::size_t node) const;
   [[nodiscard]] std::optional<Link> link_now(std::size_t from, std::size_t to) const;
@@ -140,6 +147,8 @@ class ServerNetwork {
   NetworkFaults faults_;
   bool has_changed_peer_batches_ = false;
   std::array<bool, kPlacesMax> cut_off_{};
+  std::array<bool, kPlacesMax> sides_{};
+  std::array<bool, kPlacesMax> frozen_{};
   std::optional<std::pair<std::size_t, std::size_t>> cut_;
   std::optional<std::pair<std::size_t, std::size_t>> held_;
   Streams held_streams_ = Streams::kBoth;

@@ -37,8 +37,8 @@ void WorldShards::introduce(front::Front& front) {
       [&](const records::RouteTold& route) { front.know_route(route); });
   node_->server().shards().for_each_group(
       [&](TenantId tenant, records::GroupId group) { front.know_group(tenant, group); });
-  for (std::uint16_t number = 0; number < kCount; ++number) {
-    shard::Shard& shard = node_->server().shards().replica(ShardId(number)).shard();
+  for (const shard_server::LocalShard& local : node_->server().shards()) {
+    shard::Shard& shard = local.replica->shard();
     const auto read = shard.for_each_retained([&](records::ShardTime time, ByteView record) {
       front.know_retained(whole(node_->server(), record), shard.time() - time, now_);
     });
@@ -76,7 +76,7 @@ void WorldShards::step(bool commits) {
   }
   has_mail_ = false;
   node_->turn();
-  CHECK(node_->server().failure().empty());
+  CHECK(node_->server().shards().failure().empty());
 }
 
 std::vector<records::Answers::One> WorldShards::run(records::ShardMail& mail) {

@@ -77,6 +77,8 @@ FrontProbe::FrontProbe(MetricSheet& sheet)
       waiting_fanout_bytes_(&sheet.add({kGauge, "godwit_long_fanout_bytes",
                                         "Bytes held for publishes that go out over several "
                                         "turns."})),
+      publishes_blocked_(&sheet.add({kCounter, "godwit_publishes_shard_down_total",
+                                     "Publishes refused because they need a shard that is down."})),
       retained_refused_(&sheet.add({kCounter, "godwit_retained_refused_total",
                                     "Messages that were not retained because there was no room."})),
       shared_groups_(&sheet.add(

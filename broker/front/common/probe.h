@@ -97,6 +97,7 @@ class FrontProbe {
   }
   void fanout_sliced() { fanouts_sliced_->increment(); }
   void waiting_fanouts_changed(std::int64_t bytes) { waiting_fanout_bytes_->add(bytes); }
+  void publish_blocked() { publishes_blocked_->increment(); }
   void retained_refused() { retained_refused_->increment(); }
   void shared_groups_are(std::size_t count) {
     shared_groups_->set(static_cast<std::int64_t>(count));
@@ -158,6 +159,7 @@ class FrontProbe {
   Metric* retained_read_bytes_;
   Metric* fanouts_sliced_;
   Metric* waiting_fanout_bytes_;
+  Metric* publishes_blocked_;
   Metric* retained_refused_;
   Metric* shared_groups_;
   Metric* wills_;

@@ -52,6 +52,21 @@ void Forwarding::find(const mqtt::Publish& publish, const PublishSource& source)
   }
 }
 
+bool Forwarding::needs_down_shard(TenantId tenant, const mqtt::Publish& publish,
+                                  Instant now) const {
+  const auto is_down = [&](ShardId shard) { return needs_.leases.is_down(shard, now); };
+  std::vector<routing::Destination> all;
+  look_up(tenant, publish.topic, all);
+  return (publish.retain && is_down(needs_.shards.shard_of(tenant, publish.topic))) ||
+         std::ranges::any_of(all, [&](const routing::Destination& one) {
+           using enum routing::Destination::Kind;
+           return (one.kind == kShard &&
+                   is_down(ShardId(static_cast<std::uint16_t>(one.number)))) ||
+                  (one.kind == kGroup &&
+                   is_down(GroupStorage::shard_of(one.number, needs_.settings)));
+         });
+}
+
 void Forwarding::file(const routing::Destination& destination, mqtt::Qos published) {
   using enum routing::Destination::Kind;
   const bool is_at_most_once = published == mqtt::Qos::kAtMostOnce;

@@ -41,6 +41,11 @@ class Forwarding {
   }
   // Returns whether a shard is known to want the messages of a topic at QoS 1 and 2.
   [[nodiscard]] bool goes_to_a_shard(TenantId tenant, mqtt::TopicName topic) const;
+  // Returns whether a publish at QoS 1 or 2 would have to go to a shard that is down.
+  [[nodiscard]] bool is_blocked(TenantId tenant, const mqtt::Publish& publish, Instant now) const {
+    return needs_.leases.may_have_down_shards() && needs_down_shard(tenant, publish, now);
+  }
+
   void find(const mqtt::Publish& publish, const PublishSource& source);
   [[nodiscard]] std::span<const routing::Destination> threads() const { return threads_; }
   // Returns the shared groups that get the message in their shards.
@@ -67,6 +72,8 @@ class Forwarding {
                std::vector<routing::Destination>& out) const;
   // Adds a destination that is not a thread to `nodes_`, `shards_`, `named_` or `loose_groups_`.
   void file(const routing::Destination& destination, mqtt::Qos published);
+  [[nodiscard]] bool needs_down_shard(TenantId tenant, const mqtt::Publish& publish,
+                                      Instant now) const;
   void add_shard(ShardId shard);
   void add_node(NodeId node);
   void name_group(std::uint64_t group);

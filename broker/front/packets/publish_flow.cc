@@ -57,7 +57,7 @@ void PublishFlow::receive(Connection& connection, const mqtt::Frame& frame, Inst
     }
     return;
   }
-  const ReasonCode refusal = check(slot, *packet, has_place);
+  const ReasonCode refusal = check(slot, *packet, has_place, now);
   if (refusal != ReasonCode::kSuccess) {
     refuse(connection, *packet, refusal);
     return;
@@ -151,8 +151,8 @@ ReasonCode PublishFlow::resolve_alias(Connection& connection, mqtt::Publish& pac
   return fits ? ReasonCode::kSuccess : ReasonCode::kQuotaExceeded;
 }
 
-ReasonCode PublishFlow::check(const SessionSlot& slot, const mqtt::Publish& publish,
-                              bool has_place) const {
+ReasonCode PublishFlow::check(const SessionSlot& slot, const mqtt::Publish& publish, bool has_place,
+                              Instant now) const {
   // E-089: clients may not publish to the broker's own topics.
   if (is_broker_topic(publish.topic)) {
     return ReasonCode::kNotAuthorized;
@@ -171,6 +171,11 @@ ReasonCode PublishFlow::check(const SessionSlot& slot, const mqtt::Publish& publ
   if (publish.qos != Qos::kAtMostOnce && !may_be_known &&
       (needs_.settings.is_over_budget(needs_.probe.memory_bytes()) ||
        is_too_much_for_disk(publish) || cannot_be_retained(has_place))) {
+    return ReasonCode::kQuotaExceeded;
+  }
+  if (publish.qos != Qos::kAtMostOnce && !may_be_known &&
+      needs_.fanout.is_blocked(slot.session.key.tenant, publish, now)) {
+    needs_.probe.publish_blocked();
     return ReasonCode::kQuotaExceeded;
   }
   return ReasonCode::kSuccess;

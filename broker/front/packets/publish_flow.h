@@ -46,7 +46,7 @@ class PublishFlow {
   // Returns success, or the reason to refuse the publish. `has_place` comes from
   // RetainedQuota::take.
   [[nodiscard]] mqtt::ReasonCode check(const SessionSlot& slot, const mqtt::Publish& publish,
-                                       bool has_place) const;
+                                       bool has_place, Instant now) const;
   // Returns true, and counts the refusal, if the message would exceed the retained limits.
   [[nodiscard]] bool cannot_be_retained(bool has_place) const;
   [[nodiscard]] bool is_too_much_for_disk(const mqtt::Publish& publish) const;

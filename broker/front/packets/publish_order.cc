@@ -41,6 +41,13 @@ PublishWay way_of(const Connection& connection, const mqtt::Frame& frame,
   return {publish->topic.text(), is_ordered(*publish, settings.shards)};
 }
 
+// A resent PUBLISH may come before the PUBREL that shows an exchange of an earlier connection.
+bool has_no_exchange(const SessionSlot& slot, const mqtt::Frame& frame) {
+  constexpr unsigned kDupFlag = 0x08;
+  return slot.session.received_qos2.size() == 0 && slot.in_shard->unanswered.size() == 0 &&
+         (slot.in_shard->arrived_before != 0 || (frame.flags & kDupFlag) == 0);
+}
+
 }  // namespace
 
 // Publishes are noted at every feature level, because the level may rise while they are in transit.
@@ -56,6 +63,9 @@ bool PublishOrder::holds_publish(Connection& connection, const mqtt::Frame& fram
   if (way.ordered && needs_.ordered.is_full()) {
     without_room_.push_back(connection.id);
   } else if (qos == mqtt::Qos::kExactlyOnce) {
+    if (has_no_exchange(*connection.slot(), frame)) {
+      connection.slot()->in_shard->arrived_before = count_ + 1;
+    }
     waits = waits_for_exchanges(connection, last_of(Table::kExactlyOnce, hash), way.ordered, now);
   } else if (qos == mqtt::Qos::kAtLeastOnce) {
     Last& last = last_of(Table::kAtLeastOnce, hash);
@@ -98,7 +108,7 @@ bool PublishOrder::waits_for_early(const Connection& connection, Last& last, boo
   first = 0;
   const SharedText nothing = records::shared_record({.qos = mqtt::Qos::kAtMostOnce});
   for (std::uint16_t shard = 0; shard < needs_.link.shard_count(); ++shard) {
-    if (!is_down(ShardId(shard), now)) {
+    if (!needs_.leases.is_down(ShardId(shard), now)) {
       needs_.link.enqueue(
           ShardId(shard), nothing,
           {ShardWaiter::Kind::kPublish, needs_.pending_acks.add_without_client(1, 0)});
@@ -111,11 +121,7 @@ bool PublishOrder::waits_for_early(const Connection& connection, Last& last, boo
 // The publish cannot wait for a PUBCOMP, because the PUBREL may be behind it in the input.
 bool PublishOrder::waits_for_exchanges(const Connection& connection, Last& last, bool ordered,
                                        Instant now) {
-  const SessionSlot& slot = *connection.slot();
-  InShard& session = *slot.in_shard;
-  if (slot.session.received_qos2.size() == 0 && session.unanswered.size() == 0) {
-    session.arrived_before = count_ + 1;
-  }
+  const InShard& session = *connection.slot()->in_shard;
   if (!needs_.settings.shards.sends_pieces ||
       (ordered ? last.direct : last.ordered) < session.arrived_before) {
     (ordered ? last.ordered : last.direct) = ++count_;
@@ -154,19 +160,17 @@ void PublishOrder::end_wait(std::uint64_t number, bool have_arrived) {
   if (held == nullptr || !held->is<Open>()) {
     return;
   }
-  // After a wait that was given up the client goes on too. Its next connection would only wait
-  // again.
+  if (!have_arrived) {
+    needs_.lifecycle.disconnect(*held, mqtt::ReasonCode::kServerBusy);
+    return;
+  }
   held->slot()->in_shard->arrived_before = count_ + 1;
   resume(held->id);
 }
 
-bool PublishOrder::is_down(ShardId shard, Instant now) const {
-  return !needs_.leases.may_own(shard, now) && needs_.leases.knows_all_routes(now);
-}
-
 bool PublishOrder::is_a_shard_down(Instant now) const {
   for (std::uint16_t shard = 0; shard < needs_.link.shard_count(); ++shard) {
-    if (is_down(ShardId(shard), now)) {
+    if (needs_.leases.is_down(ShardId(shard), now)) {
       return true;
     }
   }

@@ -68,8 +68,6 @@ class PublishOrder {
   [[nodiscard]] bool waits_for_exchanges(const Connection& connection, Last& last, bool ordered,
                                          Instant now);
   [[nodiscard]] Last& last_of(Table table, std::size_t hash);
-  // A shard is down if it gives no lease, and this front goes on without it.
-  [[nodiscard]] bool is_down(ShardId shard, Instant now) const;
   [[nodiscard]] bool is_a_shard_down(Instant now) const;
   void resume(ConnectionId id);
 

@@ -22,7 +22,10 @@ class HeldLeases {
 
   void hear(const records::LeaseState& lease, Instant now) {
     records::LeaseState& its = of_.at(lease.shard.value());
-    const bool had_one = its.owns_sessions_until > Instant::min();
+    // Witnesses prolong only the routes, which changes nothing for the sessions.
+    const bool had_one = its.owns_sessions_until > Instant::min() &&
+                         (lease.owns_sessions_until != its.owns_sessions_until ||
+                          lease.fresh_until != its.fresh_until);
     if (lease.is_interrupted || (had_one && now >= its.owns_sessions_until)) {
       interrupted_.push_back(lease.shard);
     }
@@ -33,6 +36,9 @@ class HeldLeases {
     note_if_stale(its, now);
     its = lease;
     all_known_until_ = first_end_of_routes();
+    has_vouched_ = std::ranges::any_of(of_, [](const records::LeaseState& one) {
+      return one.knows_routes_until > one.owns_sessions_until;
+    });
     find_next_change();
   }
 
@@ -49,6 +55,11 @@ class HeldLeases {
   }
   [[nodiscard]] bool may_own(ShardId shard, Instant now) const {
     return of_.empty() || now < of_.at(shard.value()).owns_sessions_until;
+  }
+  // A shard is down while it gives no lease, and witnesses let this front serve without it.
+  [[nodiscard]] bool may_have_down_shards() const { return has_vouched_; }
+  [[nodiscard]] bool is_down(ShardId shard, Instant now) const {
+    return !may_own(shard, now) && now < routes_until(of_.at(shard.value()));
   }
   [[nodiscard]] bool is_fresh(ShardId shard, Instant now) const {
     return of_.empty() || now < of_.at(shard.value()).fresh_until;
@@ -101,6 +112,7 @@ class HeldLeases {
   std::vector<records::LeaseState> of_;  // Leases by shard; empty on a single node.
   std::vector<ShardId> interrupted_;
   bool has_changed_ = false;  // A lease that was not fresh has been renewed since `taken_at_`.
+  bool has_vouched_ = false;
   Instant taken_at_ = Instant::min();
   Instant next_change_ = kNever;
   Instant went_stale_ = Instant::min();

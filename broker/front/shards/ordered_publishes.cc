@@ -89,9 +89,12 @@ OrderedPublishes::Wait OrderedPublishes::end(std::uint64_t number) {
 }
 
 std::optional<std::uint64_t> OrderedPublishes::begun_before(Instant time) const {
-  return waits_.empty() || waits_.begin()->second.since >= time
-             ? std::nullopt
-             : std::optional(waits_.begin()->first);
+  for (auto one = waits_.begin(); one != waits_.end() && one->second.since < time; ++one) {
+    if (!one->second.held) {
+      return one->first;
+    }
+  }
+  return std::nullopt;
 }
 
 }  // namespace godwit::front

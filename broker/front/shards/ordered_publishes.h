@@ -48,7 +48,8 @@ class OrderedPublishes {
   void ask(ShardId shard, records::AwaitArrival await, Wait wait);
   // Returns an empty Wait if it has ended before.
   [[nodiscard]] Wait end(std::uint64_t number);
-  // Returns the number of the oldest wait if it began before `time`.
+  // Returns the number of the oldest wait if it began before `time`. A wait that holds a connection
+  // is left out: it stops nobody else, and the next publish must not overtake (P-22).
   [[nodiscard]] std::optional<std::uint64_t> begun_before(Instant time) const;
 
   [[nodiscard]] bool is_full() const { return bytes_ >= kCopiesBytesMax; }

@@ -270,10 +270,18 @@ struct Purge {
   friend bool operator==(const Purge&, const Purge&) = default;
 };
 
+// Changes what the shard remembers of a node beyond its attachment (P-1).
+struct Enrolment {
+  enum class Step : std::uint8_t { kEnrol, kRelease, kForget };
+  NodeId node;
+  Step step = Step::kEnrol;
+  friend bool operator==(const Enrolment&, const Enrolment&) = default;
+};
+
 using Command =
     std::variant<Attach, Open, Fenced, Close, Subscribe, Unsubscribe, PublishBatch, Qos2Receive,
                  Qos2Release, Acks, WillSet, WillFire, OutboxDone, OwnerLost, RetainedBatch,
-                 GroupAssign, Purge, PublishSlice, AwaitArrival>;
+                 GroupAssign, Purge, PublishSlice, AwaitArrival, Enrolment>;
 
 // Returns the message records that a command carries, without wills, or null.
 template <class AnyCommand>

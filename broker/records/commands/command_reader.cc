@@ -168,6 +168,10 @@ class CommandReader {
     return done;
   }
   Command read(const pb::OwnerLost& from) { return OwnerLost{Attachment(from.attachment())}; }
+  Command read(const pb::Enrolment& from) {
+    fields_.expect(from.step() <= static_cast<std::uint32_t>(Enrolment::Step::kForget));
+    return Enrolment{NodeId(from.node()), static_cast<Enrolment::Step>(from.step())};
+  }
   Command read(pb::RetainedBatch& from) {
     return RetainedBatch{owned(from),
                          std::move(*from.mutable_filter()),
@@ -254,6 +258,8 @@ std::optional<Command> read(FieldReader& fields, pb::Command& from) {
       return reader.read(from.outbox_done());
     case pb::Command::kOwnerLost:
       return reader.read(from.owner_lost());
+    case pb::Command::kEnrolment:
+      return reader.read(from.enrolment());
     case pb::Command::kRetainedBatch:
       return reader.read(*from.mutable_retained_batch());
     case pb::Command::kAwaitArrival:

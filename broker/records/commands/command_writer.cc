@@ -176,6 +176,10 @@ class Writer {
   void operator()(const OwnerLost& lost) {
     to_.mutable_owner_lost()->set_attachment(lost.attachment.value());
   }
+  void operator()(const Enrolment& enrolment) {
+    to_.mutable_enrolment()->set_node(enrolment.node.value());
+    to_.mutable_enrolment()->set_step(static_cast<std::uint32_t>(enrolment.step));
+  }
   void operator()(RetainedBatch& batch) {
     pb::RetainedBatch& to = *to_.mutable_retained_batch();
     set_owned(to, batch.by);

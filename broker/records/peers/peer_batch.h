@@ -12,6 +12,8 @@
 
 #include "broker/records/payload_ref.h"
 #include "broker/records/peers/node_status.h"
+#include "broker/records/peers/outline.h"
+#include "broker/records/peers/witness.h"
 #include "broker/records/shard_mail.h"
 
 namespace godwit::records {
@@ -71,6 +73,10 @@ struct RoutesKnown {
 struct ReadQuery {
   ShardId shard;
   std::uint64_t number = 0;  // Chosen by the sender.
+  // A node without a replica cannot see the shard's outboxes, so the leader waits for it: until
+  // other shards have taken these of the messages that it has for them (P-10).
+  enum class Behind : std::uint8_t { kNothing, kRetained, kAll };
+  Behind behind = Behind::kNothing;
 };
 struct ReadIndex {
   ShardId shard;
@@ -161,13 +167,25 @@ struct PeerBatch {
   // it.
   std::optional<PayloadNote> note;
 
+  // These fields exist from feature level 3 on.
+  std::vector<LeaderNews> leaders;
+  std::vector<OutlineRequest> outline_requests;
+  std::vector<OutlinePiece> outline_pieces;
+  WitnessQuery witness_query;
+  WitnessReply witness_reply;
+  std::vector<Revocation> revocations;
+  // An edge node has closed its last client, and uses no lease again. A storage node sends it back.
+  bool is_farewell = false;
+
   // Returns true if the peer batch has no content and only shows that its writer is alive.
   [[nodiscard]] bool empty() const {
     return lease_request == 0 && routes_known.empty() && attach_requests.empty() &&
            unregistered.empty() && batches.empty() && requests.empty() && leases.empty() &&
            attach_replies.empty() && lanes.empty() && answers.empty() && read_queries.empty() &&
            read_indexes.empty() && node_routes.version == 0 && knows_version == 0 &&
-           relayed.empty();
+           relayed.empty() && leaders.empty() && outline_requests.empty() &&
+           outline_pieces.empty() && witness_query.number == 0 && witness_reply.number == 0 &&
+           revocations.empty() && !is_farewell;
   }
 };
 

@@ -33,6 +33,7 @@ class Check {
     return is_message(receive.message) && are_there(receive.destinations);
   }
   bool operator()(const PublishSlice& /*slice*/) const { return false; }  // Only leaders make it.
+  bool operator()(const Enrolment& /*enrolment*/) const { return false; }
   bool operator()(const WillFire& fire) const { return are_there(fire.destinations); }
   bool operator()(const Subscribe& subscribe) const {
     return std::ranges::all_of(subscribe.subscriptions, [&](const Subscribe::One& one) {
@@ -152,7 +153,8 @@ class PeerBatchReader {
                                      *std::move(command)});
     }
     for (const pb::ReadQuery& query : from.read_queries()) {
-      peer_batch.read_queries.push_back({shard(query.shard()), query.number()});
+      peer_batch.read_queries.push_back(
+          {shard(query.shard()), query.number(), reason(query.behind(), ReadQuery::Behind::kAll)});
     }
   }
 
@@ -200,6 +202,39 @@ class PeerBatchReader {
     }
   }
 
+  void read_outlines(pb::PeerBatch& from, PeerBatch& peer_batch) {
+    for (const pb::LeaderNews& news : from.leaders()) {
+      peer_batch.leaders.push_back({shard(news.shard()), news.term(), news.leads()});
+    }
+    for (const pb::OutlineRequest& one : from.outline_requests()) {
+      peer_batch.outline_requests.push_back({shard(one.shard()), one.number(), one.index()});
+    }
+    for (pb::OutlinePiece& one : *from.mutable_outline_pieces()) {
+      fields_.expect(for_each_change(one.changes(), [&](const OutlineChange& change) {
+        fields_.expect(change.kind == OutlineChange::Kind::kRetain || is_filter(change.text));
+      }));
+      peer_batch.outline_pieces.push_back(
+          {shard(one.shard()), one.request(), one.part(), one.from(), one.to(), one.is_awaited(),
+           std::move(*one.mutable_changes()), from_milliseconds(one.time_ms()),
+           Epoch(one.last_epoch()),
+           std::vector<NodeId>(one.enrolled().begin(), one.enrolled().end())});
+    }
+    peer_batch.is_farewell = from.is_farewell();
+  }
+
+  void read_witnesses(const pb::PeerBatch& from, PeerBatch& peer_batch) {
+    peer_batch.witness_query.number = from.witness_query();
+    for (const std::uint32_t one : from.witness_shards()) {
+      peer_batch.witness_query.shards.push_back(shard(one));
+    }
+    peer_batch.witness_reply = {from.witness_reply(),
+                                {from.witness_epochs().begin(), from.witness_epochs().end()}};
+    for (const pb::Revocation& one : from.revocations()) {
+      peer_batch.revocations.push_back(
+          {shard(one.shard()), NodeId(one.node()), one.number(), one.is_done()});
+    }
+  }
+
   void read_routes(pb::NodeRoutes& from, NodeRoutes& routes) {
     routes.version = from.version();
     if (from.has_slice()) {
@@ -215,9 +250,7 @@ class PeerBatchReader {
   }
 
   NodeRoute read_route(pb::NodeRoute& from) {
-    // Each node has its own limit on a filter's levels, so no such limit applies here.
-    fields_.expect(
-        !mqtt::TopicFilter::check(from.filter(), {.topic_levels_max = UINT16_MAX}).has_value());
+    fields_.expect(is_filter(from.filter()));
     return {TenantId(from.tenant()), std::move(*from.mutable_filter()),
             from.takes_all(),        !from.removed(),
             from.members(),          from.full()};
@@ -252,6 +285,11 @@ class PeerBatchReader {
     fields_.expect(check_.is_there(shard));
     return shard;
   }
+  // Each node has its own limit on a filter's levels, so no such limit applies here.
+  static bool is_filter(std::string_view text) {
+    return !mqtt::TopicFilter::check(text, {.topic_levels_max = UINT16_MAX}).has_value();
+  }
+
   static Owner owner(const pb::Owner& from) {
     return {Attachment(from.attachment()), ConnectionNumber(from.connection()),
             SessionNumber(from.session()), Epoch(from.epoch())};
@@ -386,6 +424,8 @@ Result<PeerBatch, RecordError> decode_peer_batch(ByteView bytes, std::uint16_t s
                        .knows_version = from->knows_version()};
   reader.read_questions(*from, peer_batch);
   reader.read_answers(*from, peer_batch);
+  reader.read_outlines(*from, peer_batch);
+  reader.read_witnesses(*from, peer_batch);
   reader.read_routes(*from->mutable_node_routes(), peer_batch.node_routes);
   reader.read_relayed(*from, peer_batch.relayed);
   for (const pb::NodeStatus& status : from->statuses()) {

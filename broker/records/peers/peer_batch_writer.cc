@@ -204,6 +204,7 @@ void write_questions(pb::PeerBatch& to, PeerBatch& peer_batch) {
     pb::ReadQuery& one = *to.add_read_queries();
     one.set_shard(query.shard.value());
     one.set_number(query.number);
+    one.set_behind(static_cast<std::uint32_t>(query.behind));
   }
 }
 
@@ -239,6 +240,55 @@ void write_answers(pb::PeerBatch& to, PeerBatch& peer_batch, bool shares_message
     one.set_shard(index.shard.value());
     one.set_number(index.number);
     one.set_index(index.index);
+  }
+}
+
+void write_outlines(pb::PeerBatch& to, PeerBatch& peer_batch) {
+  for (const LeaderNews& news : peer_batch.leaders) {
+    pb::LeaderNews& one = *to.add_leaders();
+    one.set_shard(news.shard.value());
+    one.set_term(news.term);
+    one.set_leads(news.leads);
+  }
+  for (const OutlineRequest& request : peer_batch.outline_requests) {
+    pb::OutlineRequest& one = *to.add_outline_requests();
+    one.set_shard(request.shard.value());
+    one.set_number(request.number);
+    one.set_index(request.index);
+  }
+  for (OutlinePiece& piece : peer_batch.outline_pieces) {
+    pb::OutlinePiece& one = *to.add_outline_pieces();
+    one.set_shard(piece.shard.value());
+    one.set_request(piece.request);
+    one.set_part(piece.part);
+    one.set_from(piece.from);
+    one.set_to(piece.to);
+    one.set_is_awaited(piece.is_awaited);
+    one.set_changes(std::move(piece.changes));
+    one.set_time_ms(to_milliseconds(piece.time));
+    one.set_last_epoch(piece.last_epoch.value());
+    for (const NodeId node : piece.enrolled) {
+      one.add_enrolled(node.value());
+    }
+  }
+  to.set_is_farewell(peer_batch.is_farewell);
+}
+
+void write_witnesses(pb::PeerBatch& to, const PeerBatch& peer_batch) {
+  to.set_witness_query(peer_batch.witness_query.number);
+  for (const ShardId shard : peer_batch.witness_query.shards) {
+    to.add_witness_shards(shard.value());
+  }
+  to.set_witness_reply(peer_batch.witness_reply.number);
+  for (const std::uint64_t epoch : peer_batch.witness_reply.epochs) {
+    to.add_witness_epochs(epoch);
+  }
+  for (const Revocation& revocation : peer_batch.revocations) {
+    pb::Revocation& one = *to.add_revocations();
+    one.set_shard(revocation.shard.value());
+    one.set_node(revocation.node.value());
+    one.set_number(revocation.number);
+    one.set_is_done(revocation.is_done);
   }
 }
 
@@ -326,6 +376,8 @@ Bytes encode(PeerBatch peer_batch, bool shares_messages) {
     write(*to.add_statuses(), status);
   }
   write_questions(to, peer_batch);
+  write_outlines(to, peer_batch);
+  write_witnesses(to, peer_batch);
   write_answers(to, peer_batch, shares_messages);
   if (peer_batch.note) {
     write(*to.mutable_note(), *peer_batch.note);

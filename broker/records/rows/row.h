@@ -49,6 +49,7 @@ struct LaneRow {
   ShardTime used;             // Time at which the lane was last used.
   std::uint64_t opened = 0;   // The highest Open::number of this process.
   SessionNumber served = {};  // The sessions up to this one have the message after `last`.
+  bool is_enrolled = false;   // See Enrolment.
   friend bool operator==(const LaneRow&, const LaneRow&) = default;
 };
 

@@ -103,6 +103,7 @@ Bytes encode(const LaneRow& row) {
   to.set_used_ms(to_milliseconds(row.used));
   to.set_opened(row.opened);
   to.set_served(row.served.value());
+  to.set_is_enrolled(row.is_enrolled);
   return bytes_of(to);
 }
 
@@ -112,7 +113,8 @@ Result<LaneRow, RecordError> decode_lane(ByteView bytes) {
     return fail(from.error());
   }
   return LaneRow{LaneSequence(from->last_sequence()), NodeId(from->node()),
-                 from_milliseconds(from->used_ms()), from->opened(), SessionNumber(from->served())};
+                 from_milliseconds(from->used_ms()),  from->opened(),
+                 SessionNumber(from->served()),       from->is_enrolled()};
 }
 
 Bytes encode(const SessionRow& row) {

@@ -85,6 +85,20 @@ void Shard::operator()(const records::OwnerLost& lost) {
   (*this)(records::OutboxDone{node, outboxes_.last(node)});
 }
 
+void Shard::operator()(const records::Enrolment& enrolment) {
+  using enum records::Enrolment::Step;
+  const NodeId node = enrolment.node;
+  if (lanes_.is_attached(node) != (enrolment.step == kEnrol)) {
+    return;  // The node has come or gone since the leader decided.
+  }
+  if (enrolment.step != kForget) {
+    lanes_.set_enrolled(node, enrolment.step == kEnrol);
+  } else if (!lanes_.enrolled().contains(node)) {
+    lanes_.forget(node);
+    outboxes_.forget(node);
+  }
+}
+
 // A client that has come back at another node waits for its former owner, so its session does not
 // wait for a slice.
 void Shard::end_lost_connections() {

@@ -13,6 +13,9 @@ records::Entry last_entry(const Shard& shard, const ModeChange& change) {
   for (const auto& [attachment, row] : shard.lanes().attachments()) {
     entry.commands.emplace_back(records::OwnerLost{attachment});
   }
+  for (const NodeId node : shard.lanes().enrolled()) {
+    entry.commands.emplace_back(records::Enrolment{node, records::Enrolment::Step::kRelease});
+  }
   return entry;
 }
 

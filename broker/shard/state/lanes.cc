@@ -28,6 +28,7 @@ std::vector<Attachment> Lanes::attach(Attachment attachment, const records::Atta
     change(row.process).used = now;
   }
   change(row.process).node = row.node;
+  change(row.process).is_enrolled = enrolled_.contains(row.node);
   return ended;
 }
 
@@ -83,6 +84,39 @@ void Lanes::forget_lost(Attachment attachment) {
   writer_.remove(Table::kShard, keys_.lost_attachment(attachment));
 }
 
+std::vector<NodeId> Lanes::nodes() const {
+  std::vector<NodeId> all;
+  for (const auto& [id, lane] : lanes_) {
+    if (lane.node != NodeId()) {
+      all.push_back(lane.node);
+    }
+  }
+  return all;
+}
+
+std::vector<NodeId> Lanes::attached_and_enrolled() const {
+  std::vector<NodeId> all;
+  for (const auto& [attachment, row] : attachments_) {
+    if (enrolled_.contains(row.node)) {
+      all.push_back(row.node);
+    }
+  }
+  return all;
+}
+
+void Lanes::set_enrolled(NodeId node, bool is_enrolled) {
+  for (const auto& [id, lane] : lanes_) {
+    if (lane.node == node) {
+      change(id).is_enrolled = is_enrolled;
+    }
+  }
+  if (is_enrolled) {
+    enrolled_.insert(node);
+  } else {
+    enrolled_.erase(node);
+  }
+}
+
 std::optional<LaneSequence> Lanes::last(const LaneId& lane) const {
   const auto found = lanes_.find(lane);
   if (found != lanes_.end()) {
@@ -129,9 +163,13 @@ void Lanes::load() {
                    [&](ByteView key, const records::AttachmentRow& row) {
                      attachments_[records::attachment_of(key)] = row;
                    });
-  reader_.read_all(
-      Table::kShard, keys_.lanes(), &records::decode_lane,
-      [&](ByteView key, const records::LaneRow& row) { lanes_[records::lane_of(key)] = {row}; });
+  reader_.read_all(Table::kShard, keys_.lanes(), &records::decode_lane,
+                   [&](ByteView key, const records::LaneRow& row) {
+                     lanes_[records::lane_of(key)] = {row};
+                     if (row.is_enrolled) {
+                       enrolled_.insert(row.node);
+                     }
+                   });
   reader_.read_all(Table::kShard, keys_.lost_attachments(), &records::decode_attachment,
                    [&](ByteView key, const records::AttachmentRow& row) {
                      lost_[records::attachment_of(key)] = row.node;

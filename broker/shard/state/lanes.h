@@ -6,6 +6,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 
 #include "broker/records/rows/keys.h"
 #include "broker/records/rows/row.h"
@@ -48,6 +49,14 @@ class Lanes {
     return attachments_;
   }
 
+  // Returns the nodes that have a lane, attached or not.
+  [[nodiscard]] std::vector<NodeId> nodes() const;
+  void forget(NodeId node) { remove_former_lanes({.node = node}); }
+  // An enrolment outlasts the node's attachments and processes (records::Enrolment).
+  [[nodiscard]] const std::set<NodeId>& enrolled() const { return enrolled_; }
+  [[nodiscard]] std::vector<NodeId> attached_and_enrolled() const;
+  void set_enrolled(NodeId node, bool is_enrolled);
+
   // Returns the last accepted sequence of a lane, or nothing if the lane has no row. A shard needs
   // no attachment: its lane begins with its first message.
   [[nodiscard]] std::optional<records::LaneSequence> last(const records::LaneId& lane) const;
@@ -76,6 +85,7 @@ class Lanes {
   std::map<records::Attachment, records::AttachmentRow> attachments_;
   std::map<records::Attachment, NodeId> lost_;
   std::map<records::LaneId, Lane> lanes_;
+  std::set<NodeId> enrolled_;
 };
 
 }  // namespace godwit::shard

@@ -54,6 +54,12 @@ std::vector<OutboxRow> Outboxes::done(const records::OutboxDone& done) {
   return rows;
 }
 
+void Outboxes::forget(const Destination& destination) {
+  if (!waits(destination, last(destination)) && boxes_.erase(destination) > 0) {
+    writer_.remove(Table::kShard, keys_.destination(destination));
+  }
+}
+
 LaneSequence Outboxes::next(const Destination& destination) const {
   const auto found = boxes_.find(destination);
   return found == boxes_.end() ? LaneSequence(1)

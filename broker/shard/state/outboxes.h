@@ -49,6 +49,8 @@ class Outboxes {
   // Removes and returns the rows up to `done.sequence`, which the destination has acknowledged.
   [[nodiscard]] std::vector<records::OutboxRow> done(const records::OutboxDone& done);
 
+  // Removes the position of a destination for which nothing waits.
+  void forget(const records::Destination& destination);
   // Visits the messages that have to be sent or resent, in order.
   template <class Visit>
   void for_each(Visit visit) const {

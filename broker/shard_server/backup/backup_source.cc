@@ -90,7 +90,8 @@ Result<void> BackupSource::read_shard(raft::LogIndex last) {
   }
   std::ranges::copy(shard.payloads().all(), std::inserter(payloads_, payloads_.end()));
   needs_scale_level_ = needs_scale_level_ || !payloads_.empty() ||
-                       shard.lanes().has_slices_left() || shard.outboxes().has_ordered();
+                       shard.lanes().has_slices_left() || shard.outboxes().has_ordered() ||
+                       !shard.lanes().enrolled().empty();
   shards_.push_back(std::move(read));
   return {};
 }

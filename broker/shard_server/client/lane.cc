@@ -68,18 +68,33 @@ void Lane::take_attach_reply(LaneSequence last, Answers& answers) {
   }
 }
 
+void Lane::give_up(Publish& publish, Answers& answers) {
+  answers.tell(publish.from, Refused{std::exchange(publish.token, {}), Refusal::kUnavailable});
+  const SharedText nothing = records::shared_record({.qos = mqtt::Qos::kAtMostOnce});
+  bytes_ -= publish.record.size() - nothing.size();
+  publish.record = nothing;
+}
+
 void Lane::give_up(const IsGivenUp& is_given_up, Answers& answers) {
   for (Waiting& one : waiting_) {
     BigEndianReader reader(as_bytes(one.publish.record));
-    if (!is_given_up(one.publish.from, records::take_record(reader).value())) {
-      continue;
+    if (is_given_up(one.publish.from, records::take_record(reader).value())) {
+      give_up(one.publish, answers);
     }
-    answers.tell(one.publish.from,
-                 Refused{std::exchange(one.publish.token, {}), Refusal::kUnavailable});
-    const SharedText nothing = records::shared_record({.qos = mqtt::Qos::kAtMostOnce});
-    bytes_ -= one.publish.record.size() - nothing.size();
-    one.publish.record = nothing;
   }
+}
+
+void Lane::give_up_awaited(Answers& answers) {
+  for (Waiting& one : waiting_) {
+    if (one.publish.token != Token()) {
+      give_up(one.publish, answers);
+    }
+  }
+}
+
+bool Lane::has_any(const std::function<bool(std::string_view record)>& is_it) const {
+  return std::ranges::any_of(waiting_,
+                             [&](const Waiting& one) { return is_it(one.publish.record); });
 }
 
 void Lane::add_refs(records::PayloadRefs& refs) const {

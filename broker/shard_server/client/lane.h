@@ -39,6 +39,9 @@ class Lane {
   // replace them, because a lane has no gaps. Messages that the shard has already taken stay there.
   using IsGivenUp = std::function<bool(ThreadIndex from, const records::MessageRecord&)>;
   void give_up(const IsGivenUp& is_given_up, Answers& answers);
+  // Does so with all messages for whose answer a front waits.
+  void give_up_awaited(Answers& answers);
+  [[nodiscard]] bool has_any(const std::function<bool(std::string_view record)>& is_it) const;
   // Sends (again) from `expected` on. Returns true if the shard has reported several times that it
   // lacks messages it had taken (after `godwit recover --accept-loss`, or by a false report). The
   // lane is then lost: waiting messages are refused, and the caller must refuse new ones until a
@@ -50,6 +53,7 @@ class Lane {
 
   // A suspended lane has nothing to send.
   void set_suspended(bool is_suspended) { is_suspended_ = is_suspended; }
+  [[nodiscard]] bool is_suspended() const { return is_suspended_; }
   [[nodiscard]] bool holds_back() const { return is_suspended_ && sent_ < waiting_.size(); }
 
   [[nodiscard]] bool has_unsent() const { return !is_suspended_ && sent_ < waiting_.size(); }
@@ -76,6 +80,7 @@ class Lane {
   // Returns how many messages the next batch may hold. It counts the receivers of the first message
   // only, because a burst mostly goes to the same sessions.
   [[nodiscard]] std::size_t batch_messages_max() const;
+  void give_up(Publish& publish, Answers& answers);
 
   records::LaneId id_;
   ReceiversOf receivers_of_;

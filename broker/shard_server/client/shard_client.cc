@@ -38,6 +38,9 @@ void ShardClient::ask(Request request, Answers& answers) {
   };
   if (bytes > limits_.record_bytes_max) {
     refuse(Refusal::kTooLarge);
+  } else if (is_down_ && (std::holds_alternative<records::Open>(request.command) ||
+                          std::holds_alternative<records::Qos2Receive>(request.command))) {
+    refuse(Refusal::kUnavailable);
   } else if (refused_publishers_.includes(request.command) ||
              (is_full && can_be_refused(request.command))) {
     refuse(Refusal::kBusy);
@@ -76,7 +79,7 @@ bool ShardClient::join(const records::Command& command) {
 }
 
 void ShardClient::append_to_lane(Publish publish, Instant now, Answers& answers) {
-  if (!has_begun_ || lane_.is_lost()) {
+  if (!has_begun_ || lane_.is_lost() || (is_down_ && publish.token != Token())) {
     answers.tell(publish.from, Refused{publish.token, Refusal::kUnavailable});
   } else if (publish.record.size() > limits_.record_bytes_max) {
     answers.tell(publish.from, Refused{publish.token, Refusal::kTooLarge});
@@ -95,6 +98,23 @@ void ShardClient::serve(std::optional<NodeId> leader, Answers& answers) {
     believed_.reset();
   }
   attach_again(answers);
+}
+
+// The client resends its QoS 2 publish, and the next leader has a due will matched again.
+void ShardClient::set_down(bool is_down, Answers& answers) {
+  if (std::exchange(is_down_, is_down) || !is_down) {
+    return;
+  }
+  lane_.give_up_awaited(answers);
+  for (auto one = asked_.begin(); one != asked_.end();) {
+    const records::Command& command = one->second.request.command;
+    if (std::holds_alternative<records::Qos2Receive>(command) ||
+        std::holds_alternative<records::WillFire>(command)) {
+      one = end(one, Refusal::kUnavailable, answers);
+    } else {
+      ++one;
+    }
+  }
 }
 
 void ShardClient::attach_again(Answers& answers) {

@@ -43,6 +43,9 @@ class ShardClient {
   // Returns whether `node` is the last known leader and its messages since its attach reply have
   // arrived without a gap. Messages of a former leader are stale: the next one resends everything.
   [[nodiscard]] bool believes(NodeId node) const { return believed_ == node; }
+  // While the shard is down and the node serves without it, new connections and all messages for
+  // which a front would wait are refused. They would hold up the front's other clients.
+  void set_down(bool is_down, Answers& answers);
   // Restarts with an attach request, because messages to or from the leader may be lost.
   void attach_again(Answers& answers);
   // Asks to attach again, unless the last attach request is recent. Call it when the lease to own
@@ -111,6 +114,7 @@ class ShardClient {
   const ServerLimits& limits_;
   Lane lane_;
   bool has_begun_ = false;  // `serve` has been called.
+  bool is_down_ = false;
   std::optional<NodeId> leader_;
   std::optional<NodeId> believed_;  // Stays set while no leader is known.
   bool has_sent_attach_ = false;

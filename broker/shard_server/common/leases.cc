@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/encoding/edge_ids.h"
 #include "broker/records/message_record.h"
 #include "broker/shard_server/common/mutant.h"
 
@@ -48,7 +49,7 @@ void Leases::leads(ShardId shard, records::Attachment attachment, Instant confir
   Held& its = held(shard);
   if (confirmed + length_ >= its.lease.owns_sessions_until + interval() &&
       renew(its, attachment, confirmed, now)) {
-    raise(its, its.lease.knows_routes_until, confirmed + fresh_length());
+    lease_routes(its, confirmed + fresh_length());
   }
 }
 
@@ -124,9 +125,19 @@ Leases::Review Leases::review(Instant now) {
 void Leases::knows(ShardId shard, LogIndex applied) {
   Held& its = held(shard);
   while (!its.routes.empty() && applied >= its.routes.front().first) {
-    raise(its, its.lease.knows_routes_until, its.routes.front().second);
+    lease_routes(its, its.routes.front().second);
     its.routes.erase(its.routes.begin());
   }
+}
+
+void Leases::lease_routes(Held& held, Instant until) {
+  held.routes_leased_until = std::max(held.routes_leased_until, until);
+  raise(held, held.lease.knows_routes_until, until);
+}
+
+void Leases::vouched(ShardId shard, Instant until) {
+  Held& its = held(shard);
+  raise(its, its.lease.knows_routes_until, until);
 }
 
 Leases::Held& Leases::held(ShardId shard) {
@@ -141,6 +152,16 @@ void Leases::raise(Held& held, Instant& until, Instant to) {
   }
 }
 
+bool Leases::may_skip(ShardId shard, Instant now) const {
+  const auto found = held_.find(shard);
+  return found != held_.end() && now < found->second.lease.knows_routes_until;
+}
+
+bool Leases::is_stale(ShardId shard, Instant now) const {
+  const auto found = held_.find(shard);
+  return found != held_.end() && found->second.is_running && now >= found->second.lease.fresh_until;
+}
+
 bool Leases::may_own(ShardId shard, Instant now) const {
   const auto found = held_.find(shard);
   return found != held_.end() && now < found->second.lease.owns_sessions_until;
@@ -153,13 +174,13 @@ bool Leases::is_fresh(ShardId shard, Instant now) const {
 
 bool Leases::knows_routes(ShardId shard, Instant now) const {
   const auto found = held_.find(shard);
-  return found != held_.end() && now < found->second.lease.knows_routes_until;
+  return found != held_.end() && now < found->second.routes_leased_until;
 }
 
 Instant Leases::has_all_until(ShardId shard) const {
   const auto found = held_.find(shard);
-  return found != held_.end() && found->second.lease.knows_routes_until != Instant::min()
-             ? found->second.lease.knows_routes_until - fresh_length()
+  return found != held_.end() && found->second.routes_leased_until != Instant::min()
+             ? found->second.routes_leased_until - fresh_length()
              : Instant::min();
 }
 
@@ -200,6 +221,7 @@ void GrantedLeases::allow(NodeId node, Instant now, bool routes) {
   allowed.sessions = now;
   if (routes) {
     allowed.routes = now;
+    revoking_.erase(node);
   }
 }
 
@@ -211,6 +233,20 @@ void GrantedLeases::confirm(NodeId node, LogIndex routes) {
 GrantedLeases::Allowed GrantedLeases::of(NodeId node) const {
   const auto found = nodes_.find(node);
   return found != nodes_.end() ? found->second : Allowed{begin_, begin_, {}};
+}
+
+bool GrantedLeases::is_revoked(NodeId node, const std::set<NodeId>& enrolled) const {
+  const auto its = revoking_.find(node);
+  const auto may_vouch = [&](NodeId witness) {
+    return !is_edge(witness) && (its == revoking_.end() || !its->second.done.contains(witness));
+  };
+  return std::cmp_less(std::ranges::count_if(enrolled, may_vouch), kVouchesMin) ||
+         planted(Mutant::kSkipsWithoutRevoking);
+}
+
+bool GrantedLeases::may_rely_on_less(NodeId node, LogIndex index,
+                                     const std::set<NodeId>& enrolled) const {
+  return enrolled.contains(node) && of(node).known < index && !is_revoked(node, enrolled);
 }
 
 bool GrantedLeases::has_lost_sessions(NodeId node, Instant now, Duration length) const {

@@ -25,6 +25,7 @@
 #include <algorithm>
 #include <deque>
 #include <map>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -43,6 +44,9 @@ inline constexpr int kRequestsWhileFresh = 5;
 inline constexpr Duration kRoutesValidity = std::chrono::seconds(3);
 // Only this many requests are remembered; the lease for an older request would have expired.
 inline constexpr std::size_t kLeaseRequestsMax = kRequestsWhileFresh * kOwnerLease / kLeaseFreshMax;
+// A node without a lease needs so many witnesses to rely on routes (witnesses.h).
+inline constexpr std::size_t kVouchesMin = 3;
+
 // Adds a tenth, because the clocks of two nodes may differ in speed by that much.
 [[nodiscard]] constexpr Duration with_margin(Duration duration) { return duration + duration / 10; }
 
@@ -73,6 +77,13 @@ class Leases {
   // Records that this node has the shard's routes at least up to entry `applied`.
   void knows(ShardId shard, raft::LogIndex applied);
 
+  // Lets the fronts rely on the shard's routes for longer, because witnesses vouch for them.
+  void vouched(ShardId shard, Instant until);
+
+  // Returns true while the lease on routes lasts, or witnesses vouch for them.
+  [[nodiscard]] bool may_skip(ShardId shard, Instant now) const;
+  // Returns true if the lease on sessions is stale, and `review` has not found it lost.
+  [[nodiscard]] bool is_stale(ShardId shard, Instant now) const;
   [[nodiscard]] bool may_own(ShardId shard, Instant now) const;
   [[nodiscard]] bool is_fresh(ShardId shard, Instant now) const;
   // Returns true while the lease on the shard's routes lasts. The local replica then has all that
@@ -102,8 +113,9 @@ class Leases {
     records::LeaseState lease;
     // Each granted lease on routes becomes valid when this node has applied the given entry.
     std::vector<std::pair<raft::LogIndex, Instant>> routes;
-    records::Attachment attachment;  // Sessions were opened under this one.
-    bool is_running = false;         // The lease was granted, and its end is not noted yet.
+    Instant routes_leased_until = Instant::min();  // Without what witnesses have added.
+    records::Attachment attachment;                // Sessions were opened under this one.
+    bool is_running = false;  // The lease was granted, and its end is not noted yet.
     bool is_news = false;
     Instant lost_at = Instant::min();  // The last lease that was lost was fresh until then.
   };
@@ -112,6 +124,7 @@ class Leases {
   // leader has named no attachment, because the sessions may or may not be lost then.
   [[nodiscard]] bool renew(Held& held, records::Attachment attachment, Instant from, Instant now);
   void lose(Held& held);
+  void lease_routes(Held& held, Instant until);
   void raise(Held& held, Instant& until, Instant to);
 
   const Duration length_;
@@ -155,6 +168,26 @@ class GrantedLeases {
   // Returns true if the node has the routes up to `index`, or no longer skips this shard.
   [[nodiscard]] bool knows_routes(NodeId node, raft::LogIndex index, Instant now) const;
 
+  // --- nodes that may rely on witnesses ----------------------------------------------------------
+
+  // The revocation of a node's routes. The node's next lease on routes makes it void.
+  struct Revoking {
+    std::uint64_t number = 0;
+    std::set<NodeId> asked;  // Witnesses.
+    std::set<NodeId> done;
+  };
+  [[nodiscard]] std::map<NodeId, Revoking>& revoking() { return revoking_; }
+  // Returns true if too few of the `enrolled` nodes can still vouch for the node's routes.
+  [[nodiscard]] bool is_revoked(NodeId node, const std::set<NodeId>& enrolled) const;
+  // Returns true if witnesses may let the node rely on routes that end before `index`.
+  [[nodiscard]] bool may_rely_on_less(NodeId node, raft::LogIndex index,
+                                      const std::set<NodeId>& enrolled) const;
+  [[nodiscard]] Instant routes_granted_at(NodeId node) const { return of(node).routes; }
+  void forget(NodeId node) {
+    nodes_.erase(node);
+    revoking_.erase(node);
+  }
+
  private:
   struct Allowed {
     Instant sessions;
@@ -165,6 +198,7 @@ class GrantedLeases {
 
   const Instant begin_;
   std::map<NodeId, Allowed> nodes_;
+  std::map<NodeId, Revoking> revoking_;
 };
 
 }  // namespace godwit::shard_server

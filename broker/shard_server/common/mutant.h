@@ -65,6 +65,15 @@ enum class Mutant : std::uint32_t {
   kTrustsHalfPayloads = 604,      // A payload that a crash has cut off counts as whole.
   kKeepsReplacedPayloads = 605,   // The payloads of a replaced state stay for ever.
 
+  // These bugs need edge nodes or witnesses, and tests/sim/scenarios finds them.
+  kEdgeReadsBeforeOutboxes = 610,  // A leader answers an edge node's read despite its outboxes.
+  kOutlineWithoutBarrier = 611,    // An edge node confirms routes without asking its fronts.
+  kLeasesLoadingEdge = 612,        // An edge node gets a lease on routes while it still loads.
+  kEdgeBatchesUncut = 613,         // One entry fans out a whole batch of an edge node.
+  kOutlineSkipsGap = 614,          // An edge node that is too far behind gets only what is kept.
+  kSkipsWithoutRevoking = 615,     // SUBACK does not wait for the witnesses of a silent node.
+  kIgnoresRouteEpochs = 616,       // A node relies on witnesses that have revoked its routes.
+
   // tests/sim/storm finds this bug.
   kIgnoresDelays = 395,  // A node counts as dead in spite of its delay note.
   // These bugs also need several nodes, and tests/model finds them.

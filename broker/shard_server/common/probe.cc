@@ -52,6 +52,15 @@ Probe::Probe(MetricSheet& sheet)
                       "Sessions that ended because their owner could no longer log in."})),
       lanes_lost_(&sheet.add({kCounter, "godwit_lanes_lost_total",
                               "Shards that take no publishes of this process any more."})),
+      outlines_(&sheet.add(
+          {kGauge, "godwit_outlines", "Shards of which this edge node has the whole outline."})),
+      outlines_loaded_(&sheet.add({kCounter, "godwit_outlines_loaded_total",
+                                   "Whole outlines that this edge node has received."})),
+      outlines_sent_(&sheet.add(
+          {kCounter, "godwit_outlines_sent_total", "Whole outlines made for edge nodes."})),
+      shards_down_(
+          &sheet.add({kGauge, "godwit_shards_down",
+                      "Shards without a reachable leader, beside which this node serves."})),
       snapshots_installed_(&sheet.add({kCounter, "godwit_snapshots_installed_total",
                                        "Shards whose state was replaced by another node's."})),
       synced_(&add_stage(sheet, Stage::kSynced)),

@@ -75,6 +75,14 @@ class Probe {
   [[nodiscard]] std::int64_t leaders_lost(LeaderLoss why) const {
     return leaders_lost_.at(static_cast<std::size_t>(why))->read();
   }
+  void outline_sent() { outlines_sent_->increment(); }
+  void outline_loaded() {
+    outlines_loaded_->increment();
+    outlines_->increment();
+  }
+  void outline_lost() { outlines_->decrement(); }
+  [[nodiscard]] std::int64_t outlines_loaded() const { return outlines_loaded_->read(); }
+  void shards_down_are(std::int64_t count) { shards_down_->set(count); }
   void lane_lost() { lanes_lost_->increment(); }
   void snapshot_installed() { snapshots_installed_->increment(); }
   void snapshot_refused(replica::SnapshotRefusal refusal) {
@@ -108,6 +116,10 @@ class Probe {
   Metric* sessions_expired_;
   Metric* sessions_abandoned_;
   Metric* lanes_lost_;
+  Metric* outlines_;
+  Metric* outlines_loaded_;
+  Metric* outlines_sent_;
+  Metric* shards_down_;
   Metric* snapshots_installed_;
   Histogram* synced_;
   Histogram* committed_;

@@ -66,6 +66,10 @@ struct ServerLimits {
   std::size_t copy_bytes_per_second = SIZE_MAX;  // Limit for the payloads of arriving snapshots.
   Duration payload_sweep_interval = std::chrono::seconds(1);
 
+  // While the cluster has edge nodes, a replica keeps this much of the latest changes to its
+  // outline. A leader keeps up to eight times as much for an edge node that is behind.
+  std::size_t outline_history_bytes_max = std::size_t{1} << 20U;
+  std::size_t outline_piece_bytes = std::size_t{256} << 10U;  // One change may make it longer.
   // A snapshot travels in chunks of this size; one row may make a chunk longer.
   std::size_t snapshot_chunk_bytes = replica::kChunkBytes;
   // The expiry interval of sessions without a connection is lowered to this value whenever a

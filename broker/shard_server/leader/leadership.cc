@@ -5,6 +5,7 @@
 
 #include "broker/records/commands/command_codec.h"
 #include "broker/shard_server/common/command_size.h"
+#include "broker/shard_server/leader/slices.h"
 #include "cluster/membership/state.h"
 
 namespace godwit::shard_server {
@@ -43,6 +44,17 @@ void Leadership::request(Request request, NodeId asker, bool has_lease, Answers&
     early_.push_back({std::move(request), asker});
   } else {
     answers.tell(request.from, Refused{request.token, Refusal::kBusy}, asker);
+  }
+}
+
+void Leadership::propose_uncounted(records::PublishBatch batch) {
+  auto parts = cut_by_receivers(batch, shard(), Lane::kBatchCopiesMax);
+  if (parts.empty() || planted(Mutant::kEdgeBatchesUncut)) {
+    propose(std::move(batch));
+    return;
+  }
+  for (records::PublishBatch& part : parts) {
+    proposals_.add_filling(std::move(part));
   }
 }
 
@@ -187,7 +199,9 @@ void Leadership::applied(raft::LogPosition at, Instant now, Answers& answers) {
 }
 
 Instant Leadership::next_deadline(bool is_held) const {
-  const Instant admits = early_.empty() ? kNever : since_ + kClientsToldMax;
+  // The proposer admits no clients in a round, or before the leader knows all.
+  const Instant admits =
+      early_.empty() || is_held || !knows_all() ? kNever : since_ + kClientsToldMax;
   // While an entry is in flight, its commit causes the next turn.
   const bool can_propose =
       !is_held && attachment_ != records::Attachment() && proposals_.entries_in_flight() == 0;

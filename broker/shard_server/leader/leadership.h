@@ -14,6 +14,7 @@
 #include "broker/shard_server/common/mutant.h"
 #include "broker/shard_server/common/refused_publishers.h"
 #include "broker/shard_server/leader/entry_times.h"
+#include "broker/shard_server/leader/outline_feeds.h"
 #include "broker/shard_server/leader/queue_guard.h"
 #include "broker/shard_server/leader/registrar.h"
 #include "broker/shard_server/leader/replies.h"
@@ -51,6 +52,8 @@ class Leadership {
   void request(Request request, NodeId asker, bool has_lease, Answers& answers);
   // Queues a command for the log. No requester waits for a reply.
   void propose(records::Command command) { proposals_.add(std::move(command)); }
+  // Queues the batch of a node that has no replica, and so could not count its receivers.
+  void propose_uncounted(records::PublishBatch batch);
   // Returns true once this leader has stopped waiting for reports of registered clients.
   [[nodiscard]] bool knows_clients() const { return knows_clients_; }
   // P-12: handles the Opens that have waited since this node became leader, as soon as it knows
@@ -73,7 +76,7 @@ class Leadership {
   // Returns true if no turn has to look at this leadership before its next input or deadline.
   [[nodiscard]] bool may_rest() const {
     return knows_clients_ && !proposals_.has_urgent() && proposals_.entries_in_flight() == 0 &&
-           !replies_.has_subscribed();
+           !replies_.has_subscribed() && !feeds_.are_behind();
   }
 
   // --- processes that own sessions ---------------------------------------------------------------
@@ -91,6 +94,8 @@ class Leadership {
 
   [[nodiscard]] AttachedProcesses& processes() { return processes_; }
   [[nodiscard]] GrantedLeases& granted_leases() { return granted_leases_; }
+  [[nodiscard]] OutlineFeeds& feeds() { return feeds_; }
+  [[nodiscard]] const OutlineFeeds& feeds() const { return feeds_; }
   [[nodiscard]] Registrar& registrar() { return registrar_; }
   [[nodiscard]] EntryTimes& entry_times() { return entry_times_; }
   [[nodiscard]] Replies& replies() { return replies_; }
@@ -125,6 +130,7 @@ class Leadership {
   AttachedProcesses processes_;
   GrantedLeases granted_leases_;
   RefusedPublishers refused_publishers_;
+  OutlineFeeds feeds_;
   QueueGuard guard_;
   Proposals proposals_;
   EntryTimes entry_times_;

@@ -101,7 +101,7 @@ bool Proposals::fill_waiting(records::Entry& entry, shard::Shard* sliced, Instan
     if (work >= limits_.entry_work_max) {
       return !one.is_cut;
     }
-    work += work_of(one.command);
+    work += one.fills_entry ? limits_.entry_work_max : work_of(one.command);
     bytes += its_bytes;
     waiting_bytes_ -= its_bytes;
     entry.commands.push_back(std::move(one.command));

@@ -31,6 +31,11 @@ class Proposals {
   }
   // Queues a command for the log, however much waits.
   void add(records::Command command, PendingRequest request = {});
+  // Queues a command that is all the work that an entry should have.
+  void add_filling(records::Command command) {
+    add(std::move(command));
+    waiting_.back().fills_entry = true;
+  }
   // Returns when the waiting commands need an entry: at once, unless all are acknowledgements that
   // nothing waits for. Returns kNever if no command waits.
   [[nodiscard]] Instant due(shard::Sessions& sessions, Instant now);
@@ -74,6 +79,7 @@ class Proposals {
     // The lane's messages before this sequence number enter the log before the command.
     records::LaneSequence lane_end;
     bool is_cut = false;  // The command is a part of a lane batch, and nothing may come in between.
+    bool fills_entry = false;
   };
 
   // Puts the parts of a lane batch in front of all that waits.

@@ -174,13 +174,19 @@ void Replies::answer_opened(records::Attachment attachment, records::ConnectionN
 
 // P-1: a node that lacks a route sends every publish to this shard once its lease has expired. Only
 // attached nodes get that lease, and they may outlast their replicas. A leader of an earlier
-// version grants it to every member, so the voters count as well.
+// version grants it to every member, so the voters count as well. An enrolled node may rely on
+// witnesses beyond its lease and its attachment.
 bool Replies::all_know(raft::LogIndex routes, Instant now) const {
   const auto knows = [&](NodeId node) {
     return node == self_ ? replica_.known_routes() >= routes
                          : granted_leases_.knows_routes(node, routes, now);
   };
-  return std::ranges::all_of(replica_.shard().lanes().attachments(),
+  const std::set<NodeId>& enrolled = replica_.shard().lanes().enrolled();
+  const auto relies_on_less = [&](NodeId node) {
+    return node != self_ && granted_leases_.may_rely_on_less(node, routes, enrolled);
+  };
+  return std::ranges::none_of(enrolled, relies_on_less) &&
+         std::ranges::all_of(replica_.shard().lanes().attachments(),
                              [&](const auto& one) { return knows(one.second.node); }) &&
          std::ranges::all_of(replica_.configuration().voters(), knows, &raft::Member::node);
 }
@@ -196,7 +202,8 @@ bool Replies::all_know(const Subscribed& one, Instant now) const {
 
 bool Replies::waits_for(NodeId node, Instant now) const {
   return std::ranges::any_of(subscribed_, [&](const Subscribed& one) {
-    return !granted_leases_.knows_routes(node, one.routes, now);
+    return !granted_leases_.knows_routes(node, one.routes, now) ||
+           granted_leases_.may_rely_on_less(node, one.routes, replica_.shard().lanes().enrolled());
   });
 }
 

@@ -59,4 +59,27 @@ std::vector<records::Command> cut_broadcast(const records::PublishBatch& batch, 
   return commands;
 }
 
+std::vector<records::PublishBatch> cut_by_receivers(const records::PublishBatch& batch,
+                                                    shard::Shard& shard, std::size_t copies_max) {
+  std::vector<records::PublishBatch> parts;
+  BigEndianReader reader(as_bytes(batch.messages));
+  for (records::LaneSequence first = batch.first; reader.left() > 0;) {
+    const std::size_t begin = reader.offset();
+    const records::MessageRecord message = records::take_record(reader).value();
+    const std::size_t receivers =
+        reader.left() == 0 || !message.is_for_subscribers()
+            ? 0
+            : shard.sessions().match(message.tenant, message.topic, message.publisher).size();
+    std::size_t count = 1;
+    for (; reader.left() > 0 && (count + 1) * receivers <= copies_max; ++count) {
+      static_cast<void>(records::take_record(reader).value());
+    }
+    if (begin > 0 || reader.left() > 0) {
+      parts.push_back({batch.lane, first, batch.messages.substr(begin, reader.offset() - begin)});
+    }
+    first = records::after(first, count);
+  }
+  return parts;
+}
+
 }  // namespace godwit::shard_server

@@ -19,4 +19,9 @@ namespace godwit::shard_server {
                                                           shard::Shard& shard,
                                                           std::size_t sessions_max);
 
+// Cuts a batch into parts that each cause about `copies_max` copies. As a lane does, it counts the
+// receivers of a part's first message only. The result is empty if the batch may stay whole.
+[[nodiscard]] std::vector<records::PublishBatch> cut_by_receivers(
+    const records::PublishBatch& batch, shard::Shard& shard, std::size_t copies_max);
+
 }  // namespace godwit::shard_server

@@ -12,6 +12,10 @@ MemberProbe::MemberProbe(MetricSheet& sheet)
                            "Version of the members and their replicas, as this node knows it."})),
       level_(&sheet.add({MetricKind::kGauge, "godwit_cluster_level",
                          "The feature level that a version needs to be a node of this cluster."})),
+      edges_(&sheet.add({MetricKind::kGauge, "godwit_cluster_edge_nodes",
+                         "Edge nodes that are members of the cluster, as this node knows it."})),
+      is_edge_(&sheet.add({MetricKind::kGauge, "godwit_node_is_edge",
+                           "1 on an edge node, which holds connections and no replica."})),
       made_(&sheet.add({MetricKind::kCounter, "godwit_replicas_renewed_total",
                         "Empty replicas that this node has made in place of lost ones."})),
       votes_moved_(&sheet.add({MetricKind::kCounter, "godwit_cluster_vote_changes_total",
@@ -36,6 +40,7 @@ MemberProbe::MemberProbe(MetricSheet& sheet)
 void MemberProbe::has(const membership::Record& record) {
   node_->set(static_cast<std::int64_t>(record.node.value()));
   version_->set(static_cast<std::int64_t>(record.state ? record.state->version : 0));
+  edges_->set(record.state ? std::ssize(record.state->edges) : 0);
   level_->set(record.state ? record.state->level() : 0);
 }
 

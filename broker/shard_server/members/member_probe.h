@@ -17,6 +17,7 @@ class MemberProbe {
  public:
   explicit MemberProbe(MetricSheet& sheet);
 
+  void runs_as_edge() { is_edge_->set(1); }
   void has(const membership::Record& record);
   void has(std::span<const membership::Condition> replicas);
   void replicas_made(std::size_t count) { made_->add(static_cast<std::int64_t>(count)); }
@@ -28,6 +29,8 @@ class MemberProbe {
   Metric* node_;
   Metric* version_;
   Metric* level_;
+  Metric* edges_;
+  Metric* is_edge_;
   Metric* made_;
   Metric* votes_moved_;
   std::array<Metric*, membership::kConditions> replicas_{};

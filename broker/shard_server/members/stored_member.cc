@@ -87,7 +87,7 @@ class MemberOpening {
     if (record.is_replaced()) {
       return Misfit{Misfit::Kind::kReplaced};
     }
-    return record.state ? misfit_of(record.state->find(record.node)->address) : std::nullopt;
+    return record.state ? misfit_of(record.state->find_member(record.node)->address) : std::nullopt;
   }
 
   [[nodiscard]] bool is_earlier_store() const {

@@ -17,6 +17,9 @@ PayloadRefs refs_in_batch(const records::PeerBatch& peer_batch) {
   for (const records::Request& request : peer_batch.requests) {
     records::add_refs(request.command, refs);
   }
+  for (const records::OutlinePiece& piece : peer_batch.outline_pieces) {
+    records::add_refs_of_changes(piece.changes, refs);
+  }
   for (const records::Answers::One& one : peer_batch.answers) {
     std::optional<PayloadRef> ref;
     if (const auto* delivered = std::get_if<records::Delivered>(&one.answer)) {

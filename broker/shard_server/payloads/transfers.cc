@@ -26,7 +26,8 @@ void Transfers::send(NodeId to, records::PayloadNote note) {
 std::set<NodeId> Transfers::offer(const PayloadRef& ref) {
   std::set<NodeId> nodes;
   for (const NodeId node : peers_.sessions().partners()) {
-    if (peers_.sessions().is_open(node)) {
+    // An edge node fetches only the payloads that its clients get.
+    if (peers_.sessions().is_open(node) && !is_edge(node)) {
       send_piece(node, ref, 0);
       nodes.insert(node);
     }

@@ -45,6 +45,13 @@ std::size_t weight_of(const records::Unregistered& /*client*/) {
 }
 std::size_t weight_of(const records::Relayed& relayed) { return relayed.record.size(); }
 
+// The reader makes an answer of each route, which is far larger. A load comes as fast as it is
+// acknowledged, so its weight decides how much memory that takes.
+std::size_t weight_of(const records::OutlinePiece& piece) {
+  constexpr std::size_t kLoadFactor = 8;
+  return piece.changes.size() * (piece.part > 0 ? kLoadFactor : 1);
+}
+
 template <class Item>
 std::size_t weight_of_all(const std::vector<Item>& items) {
   std::size_t bytes = 0;
@@ -90,7 +97,7 @@ std::size_t weight_of(const PeerBatch& peer_batch) {
          weight_of_all(peer_batch.batches) + weight_of_all(peer_batch.requests) +
          weight_of_all(peer_batch.answers) + weight_of_all(peer_batch.node_routes.changes) +
          (peer_batch.node_routes.slice ? weight_of_all(peer_batch.node_routes.slice->routes) : 0) +
-         weight_of_all(peer_batch.relayed);
+         weight_of_all(peer_batch.relayed) + weight_of_all(peer_batch.outline_pieces);
 }
 
 void cut(PeerBatch peer_batch, std::size_t bytes_max, std::deque<PeerBatch>& pieces) {

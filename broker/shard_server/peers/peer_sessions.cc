@@ -19,7 +19,9 @@ PeerBatch take_leases(PeerBatch& draft) {
   PeerBatch urgent{.lease_request = std::exchange(draft.lease_request, 0),
                    .lease_length = std::exchange(draft.lease_length, {}),
                    .lease_fresh_length = std::exchange(draft.lease_fresh_length, {}),
-                   .statuses = std::exchange(draft.statuses, {})};
+                   .statuses = std::exchange(draft.statuses, {}),
+                   .witness_query = std::exchange(draft.witness_query, {}),
+                   .witness_reply = std::exchange(draft.witness_reply, {})};
   const bool all_prolong = draft.attach_replies.empty() &&
                            std::ranges::none_of(draft.leases, [](const records::Lease& lease) {
                              return lease.attachment == records::Attachment();

@@ -23,6 +23,7 @@
 #include <string>
 #include <vector>
 
+#include "base/encoding/edge_ids.h"
 #include "base/time.h"
 #include "broker/shard_server/peers/delay.h"
 #include "broker/shard_server/peers/peers.h"
@@ -53,6 +54,13 @@ class PeerSessions {
   // A shard may still name a node that is no partner any more, or not yet; that draft is dropped.
   [[nodiscard]] records::PeerBatch& to(NodeId node);
   [[nodiscard]] bool is_open(NodeId node) const;
+  [[nodiscard]] bool has_edge_nodes() const {
+    return !partners_.empty() && is_edge(partners_.rbegin()->first);
+  }
+  // Returns the bytes that a partner has been sent and has not acknowledged.
+  [[nodiscard]] std::size_t unread_bytes(NodeId node) const {
+    return partners_.at(node).unread_bytes;
+  }
   // Returns whether the peers have acknowledged all batches that have a weight (batch_pieces.h).
   [[nodiscard]] bool is_all_read() const {
     return std::ranges::all_of(partners_,

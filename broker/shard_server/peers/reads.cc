@@ -36,6 +36,17 @@ std::vector<ShardId> Reads::to_ask(const std::vector<ShardId>& all, Instant now)
   return asked;
 }
 
+records::ReadQuery::Behind Reads::behind() const {
+  using Behind = records::ReadQuery::Behind;
+  Behind most = Behind::kNothing;
+  for (const Reader& reader : current_) {
+    if (!reader.is_second) {
+      most = std::max(most, reader.barrier.covers_queues ? Behind::kAll : Behind::kRetained);
+    }
+  }
+  return most;
+}
+
 void Reads::answered(const records::ReadIndex& index) {
   const auto asked = indexes_.find(index.shard);
   if (index.number == number_ && asked != indexes_.end()) {

@@ -40,6 +40,8 @@ class Reads {
   // at intervals, because its leader may have changed.
   [[nodiscard]] std::vector<ShardId> to_ask(const std::vector<ShardId>& all, Instant now);
   [[nodiscard]] std::uint64_t number() const { return number_; }
+  // Returns the messages between shards for which the readers of this round have to wait.
+  [[nodiscard]] records::ReadQuery::Behind behind() const;
   void answered(const records::ReadIndex& index);
   // Returns the readers of the current round once every shard has replied and, according to
   // `applied`, is applied here up to the index in its reply.

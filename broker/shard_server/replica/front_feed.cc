@@ -52,36 +52,39 @@ Result<FrontCopy, shard::ApplyError> front_copy_of(shard::Shard& shard) {
   return copy;
 }
 
+void take_back(ShardId shard, const FrontCopy& surplus, std::uint16_t thread_count,
+               Answers& answers) {
+  for (const auto& [route, count] : surplus.routes) {
+    for (std::int64_t left = std::abs(count); left > 0; --left) {
+      if (!planted(Mutant::kKeepsReplacedRoutes)) {
+        answers.tell_every(thread_count, RouteTold{shard, route.first, route.second, count < 0});
+      }
+    }
+  }
+  for (const auto& [tenant, topic] : surplus.retained) {
+    Bytes gone;
+    records::append_record(
+        gone, {.tenant = tenant, .topic = mqtt::TopicName::from_checked(topic), .to_retain = true});
+    answers.tell(records::home_of(shard, thread_count),
+                 records::RetainedTold{shard, std::string(as_text(gone)), {}});
+  }
+}
+
 Result<void, shard::ApplyError> replace_front_copy(FrontCopy before, shard::Shard& shard,
                                                    std::uint16_t thread_count, Answers& answers) {
   for_each_route_of(shard, [&](const RouteTold& one) {
     --before.routes[{one.tenant, one.filter}];
   });
-  for (const auto& [route, surplus] : before.routes) {
-    for (std::int64_t left = std::abs(surplus); left > 0; --left) {
-      if (!planted(Mutant::kKeepsReplacedRoutes)) {
-        answers.tell_every(thread_count,
-                           RouteTold{shard.id(), route.first, route.second, surplus < 0});
-      }
-    }
-  }
-  const auto tell = [&](ByteView record, std::chrono::milliseconds age) {
-    answers.tell(records::home_of(shard.id(), thread_count),
-                 records::RetainedTold{shard.id(), std::string(as_text(record)), age});
-  };
   auto read = shard.for_each_retained([&](records::ShardTime time, ByteView record) {
     BigEndianReader reader(record);
     if (const auto message = records::take_record(reader)) {
       before.retained.erase({message->tenant, std::string(message->topic.text())});
-      tell(record, shard.time() - time);
+      answers.tell(
+          records::home_of(shard.id(), thread_count),
+          records::RetainedTold{shard.id(), std::string(as_text(record)), shard.time() - time});
     }
   });
-  for (const auto& [tenant, topic] : before.retained) {
-    Bytes gone;
-    records::append_record(
-        gone, {.tenant = tenant, .topic = mqtt::TopicName::from_checked(topic), .to_retain = true});
-    tell(gone, {});
-  }
+  take_back(shard.id(), before, thread_count, answers);
   return read;
 }
 

@@ -33,6 +33,10 @@ struct FrontCopy {
   std::set<Name> retained;              // Topics.
 };
 [[nodiscard]] Result<FrontCopy, shard::ApplyError> front_copy_of(shard::Shard& shard);
+// Takes these routes and retained messages from the fronts. A negative number adds routes.
+void take_back(ShardId shard, const FrontCopy& surplus, std::uint16_t thread_count,
+               Answers& answers);
+
 // When a replica is renewed, the fronts keep their copy of the former one, because leases and reads
 // rely on it. They get the difference when the new replica has come as far.
 struct KeptCopy {

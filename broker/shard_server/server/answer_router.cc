@@ -38,8 +38,8 @@ void AnswerRouter::receive(Answers::One one) {
   const auto* refused = std::get_if<Refused>(&one.answer);
   if (done != nullptr || refused != nullptr) {
     const Token token = done != nullptr ? done->token : refused->token;
-    if (LocalShard* local = shards_.find(shard_of(token))) {
-      local->client.answered(one.answer, to_fronts_);
+    if (KnownShard* known = shards_.known().find(shard_of(token))) {
+      known->client().answered(one.answer, to_fronts_);
     }
     return;
   }
@@ -55,10 +55,10 @@ void AnswerRouter::receive(Answers::One one) {
 }
 
 void AnswerRouter::note(Told& told) {
-  if (LocalShard* local = shards_.find(told.shard)) {
-    local->client.hear(told.event);
+  if (KnownShard* known = shards_.known().find(told.shard)) {
+    known->client().hear(told.event);
     if (auto* completed = std::get_if<records::Qos2Completed>(&told.event)) {
-      local->client.forgive(*completed);
+      known->client().forgive(*completed);
     }
   }
   if (const auto* opened = std::get_if<records::Opened>(&told.event);

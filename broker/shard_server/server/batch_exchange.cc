@@ -71,12 +71,14 @@ void BatchExchange::write(Instant now) {
   needs_.peers.routes().follow_links(needs_.router.to_fronts());
   needs_.peers.routes().answer_barriers(needs_.router.to_fronts());
   needs_.leases.ask(now);
-  needs_.shards.for_each_busy([&](LocalShard& local) {
+  needs_.outlines.write(now);
+  needs_.shards.known().for_each_busy([&](KnownShard& known) {
     // A node has no peer session with itself.
-    if (const auto leader = local.client.leader();
-        leader && local.client.has_news() && sessions.is_open(*leader)) {
-      local.client.write(sessions.to(*leader), now, needs_.leases.is_fresh(local.id, now),
-                         needs_.router.to_fronts());
+    if (const auto leader = known.client().leader(); leader && known.client().has_news() &&
+                                                     sessions.is_open(*leader) &&
+                                                     !needs_.leases.has_left()) {
+      known.client().write(sessions.to(*leader), now, needs_.leases.is_fresh(known.id(), now),
+                           needs_.router.to_fronts());
     }
   });
   sessions.take(now, needs_.peers.output().peer_batches);
@@ -96,6 +98,8 @@ void BatchExchange::receive(NodeId from, PeerBatch peer_batch) {
     grow_older(peer_batch, heard.age);
   }
   read_as_node(from, peer_batch);
+  needs_.outlines.hear(from, peer_batch);
+  needs_.witnesses.hear(from, peer_batch);
   read_as_owner(from, peer_batch);
   read_as_leader(from, peer_batch);
 }
@@ -104,14 +108,18 @@ void BatchExchange::meet(NodeId node) {
   needs_.peers.look(needs_.shards.now());
   needs_.lanes.forget_gaps();
   needs_.leases.meet(node);
+  needs_.outlines.meet(node);
+  needs_.witnesses.meet(node);
   needs_.peers.routes().meet(node);
   for (LocalShard& local : needs_.shards) {
     if (local.leadership) {
       local.leadership->processes().leave(node);  // The node will ask to attach again.
     }
-    if (local.client.leader() == node) {
-      local.client.attach_again(needs_.router.to_fronts());
-      needs_.lanes.resend_to(local.id);
+  }
+  for (KnownShard& known : needs_.shards.known()) {
+    if (known.client().leader() == node) {
+      known.client().attach_again(needs_.router.to_fronts());
+      needs_.lanes.resend_to(known.id());
     }
   }
 }
@@ -120,6 +128,9 @@ void BatchExchange::meet(NodeId node) {
 void BatchExchange::read_as_node(NodeId from, PeerBatch& peer_batch) {
   if (peer_batch.lease_request > 0) {
     needs_.leases.hear_request(from, peer_batch);
+  }
+  if (peer_batch.is_farewell) {
+    needs_.leases.hear_farewell(from);
   }
   if (peer_batch.node_routes.version > 0) {
     needs_.peers.routes().hear(from, peer_batch.node_routes, needs_.router.to_fronts());
@@ -139,10 +150,10 @@ void BatchExchange::read_as_owner(NodeId from, PeerBatch& peer_batch) {
     needs_.leases.hear(from, lease);
   }
   for (const records::AttachReply& reply : peer_batch.attach_replies) {
-    if (LocalShard* local = needs_.shards.find(reply.shard);
-        local != nullptr && local->client.leader() == from) {
+    if (KnownShard* known = needs_.shards.known().find(reply.shard);
+        known != nullptr && known->client().leader() == from) {
       needs_.leases.hear(reply);
-      local->client.take_attach_reply(reply, needs_.router.to_fronts());
+      known->client().take_attach_reply(reply, needs_.router.to_fronts());
     }
   }
   for (const records::LaneStatus& status : peer_batch.lanes) {
@@ -153,10 +164,10 @@ void BatchExchange::read_as_owner(NodeId from, PeerBatch& peer_batch) {
   }
   for (Answers::One& one : peer_batch.answers) {
     const auto shard = said_by_leader_of(one.answer);
-    const LocalShard* local = shard ? needs_.shards.find(*shard) : nullptr;
+    const KnownShard* known = shard ? needs_.shards.known().find(*shard) : nullptr;
     // Ignore a former leader: the new leader gets all requests again, and packet ids may be reused.
-    const bool is_late =
-        local != nullptr && !local->client.believes(from) && !planted(Mutant::kHearsFormerLeaders);
+    const bool is_late = known != nullptr && !known->client().believes(from) &&
+                         !planted(Mutant::kHearsFormerLeaders);
     if (one.to.value() < needs_.shards.identity().thread_count && !is_late) {
       needs_.router.receive(std::move(one));
     }
@@ -188,7 +199,11 @@ void BatchExchange::read_as_leader(NodeId from, PeerBatch& peer_batch) {
     if (Leadership* leadership = records::is_shard_lane(batch.batch.lane)
                                      ? needs_.shards.leadership(batch.to)
                                      : listening_to(from, batch.to)) {
-      leadership->propose(std::move(batch.batch));
+      if (is_edge(from)) {
+        leadership->propose_uncounted(std::move(batch.batch));
+      } else {
+        leadership->propose(std::move(batch.batch));
+      }
     }
   }
   for (Request& request : peer_batch.requests) {

@@ -7,7 +7,9 @@
 
 #include "broker/shard_server/server/lease_exchange.h"
 #include "broker/shard_server/server/proposer.h"
-#include "broker/shard_server/server/retained_barriers.h"
+#include "broker/shard_server/server/routes/outline_exchange.h"
+#include "broker/shard_server/server/routes/retained_barriers.h"
+#include "broker/shard_server/server/routes/witness_exchange.h"
 
 namespace godwit::shard_server {
 
@@ -22,6 +24,8 @@ class BatchExchange {
     Proposer& proposer;
     LeaseExchange& leases;
     RetainedBarriers& barriers;
+    OutlineExchange& outlines;
+    WitnessExchange& witnesses;
   };
   explicit BatchExchange(const Needs& needs) : needs_(needs) {}
 

@@ -119,10 +119,10 @@ void LaneExchange::tell(const records::LaneStatus& status) {
 void LaneExchange::hear(const records::LaneStatus& status) {
   if (records::is_shard_lane(status.lane)) {
     hear_of_outbox(status);
-  } else if (LocalShard* by = shards_.find(status.of);
+  } else if (KnownShard* by = shards_.known().find(status.of);
              by != nullptr && status.lane == shards_.identity().process) {
-    by->client.lane_answered();
-    hear_of_own_lane(by->client.lane(), status);
+    by->client().lane_answered();
+    hear_of_own_lane(by->client().lane(), status);
   }
 }
 

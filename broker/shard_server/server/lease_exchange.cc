@@ -15,18 +15,37 @@ constexpr Duration kLookInterval = std::chrono::milliseconds(100);
 // and requests simply wait for the next leader.
 constexpr Duration kElectionGrace = std::chrono::seconds(1);
 // No more nodes than a cluster has can leave it within one lease.
-constexpr std::size_t kFormerMembersMax = membership::kNodesMax;
+constexpr std::size_t kFormerMembersMax = membership::kNodesMax + membership::kEdgesMax;
 
 }  // namespace
 
 void LeaseExchange::guard_lanes(Instant now) {
   const Leases::Review review = held_.review(now);
   give_up(review.lost, std::nullopt);
-  if (std::exchange(are_lanes_suspended_, review.has_stale) != review.has_stale) {
-    for (LocalShard& local : shards_) {
-      local.client.lane().set_suspended(review.has_stale);
+  if (!review.has_stale && stale_.empty()) {
+    return;
+  }
+  std::vector<bool> stale(review.has_stale ? shards_.size() : 0);
+  for (std::size_t shard = 0; shard < stale.size(); ++shard) {
+    stale[shard] = held_.is_stale(ShardId(static_cast<std::uint16_t>(shard)), now);
+  }
+  const bool has_changed = stale != stale_;
+  if (!has_changed && now < next_look_) {
+    return;
+  }
+  stale_ = std::move(stale);
+  const auto is_stale = [this](std::string_view record) { return is_under_stale_lease(record); };
+  for (KnownShard& known : shards_.known()) {
+    if (Lane& lane = known.client().lane(); has_changed || lane.is_suspended()) {
+      lane.set_suspended(review.has_stale && lane.has_any(is_stale));
     }
   }
+}
+
+bool LeaseExchange::is_under_stale_lease(std::string_view record) const {
+  BigEndianReader reader(as_bytes(record));
+  const std::uint64_t publisher = records::take_record(reader).value().publisher;
+  return publisher != 0 && stale_[publisher % stale_.size()];
 }
 
 void LeaseExchange::give_up(const std::vector<ShardId>& lost, std::optional<ThreadIndex> of_front) {
@@ -42,8 +61,8 @@ void LeaseExchange::give_up(const std::vector<ShardId>& lost, std::optional<Thre
     return message.publisher != 0 && is_lost[message.publisher % shards_.size()] &&
            of_front.value_or(front) == front;
   };
-  for (LocalShard& local : shards_) {
-    local.client.lane().give_up(is_theirs, router_.to_fronts());
+  for (KnownShard& known : shards_.known()) {
+    known.client().lane().give_up(is_theirs, router_.to_fronts());
   }
 }
 
@@ -64,12 +83,12 @@ void LeaseExchange::keep(Instant now) {
     if (local.leadership) {
       local.leadership->replies().answer_subscribed(now, done);
     }
-    if (looks) {
-      look(local, now);
-    }
   });
   router_.send(done);
   if (looks) {
+    for (KnownShard& known : shards_.known()) {
+      look(known, now);
+    }
     next_look_ = now + kLookInterval;
     look_at_readiness(now);
   }
@@ -109,6 +128,7 @@ void LeaseExchange::grant(NodeId node, LeaseRequest& request, Instant now) {
     const bool routes = is_attached && follows_closely(local.id, node) &&
                         !leadership.replies().waits_for(node, now);
     leadership.granted_leases().allow(node, now, routes);
+    leadership.feeds().promise(node, local.replica->applied());
     peers_.sessions().to(node).leases.push_back({local.id, request.number,
                                                  routes ? local.replica->applied().value() : 0,
                                                  leadership.processes().attachment_of(node)});
@@ -118,40 +138,57 @@ void LeaseExchange::grant(NodeId node, LeaseRequest& request, Instant now) {
 // A node that is still being filled could not use the lease, and yet each SUBSCRIBE would have to
 // wait for its end.
 bool LeaseExchange::follows_closely(ShardId shard, NodeId node) const {
+  if (is_edge(node)) {
+    return shards_.leadership(shard)->feeds().follows(node) || planted(Mutant::kLeasesLoadingEdge);
+  }
   const raft::Raft& core = shards_.core(shard);
   return std::ranges::none_of(core.configuration().learners(), [&](const raft::Member& learner) {
     return learner.node == node && !keeps_up(core, learner.replica, core.configuration_index());
   });
 }
 
-void LeaseExchange::look(LocalShard& local, Instant now) {
-  if (Leadership* leadership = local.ready_leadership()) {
-    confirm(local.id, now);
+void LeaseExchange::look(KnownShard& known, Instant now) {
+  Leadership* leadership = shards_.leadership(known.id());
+  if (leadership != nullptr && leadership->knows_all()) {
+    confirm(known.id(), now);
     // The shorter length is always safe. But a node that is still reached may only be late.
     const auto length_of = [this](NodeId node, const records::LaneId& process) {
+      if (farewells_.contains(node)) {
+        return Duration();
+      }
       const LeaseLengths::Lengths lengths = lengths_.of(node, process);
       return peers_.nobody_reaches(node) ? lengths.fresh : lengths.whole;
     };
     leadership->dismiss_lost_owners(length_of, now);
-  } else if (!local.leadership && !held_.may_own(local.id, now)) {
-    local.client.attach_again_if_late(now, router_.to_fronts());
+  } else if (leadership == nullptr && !held_.may_own(known.id(), now)) {
+    known.client().attach_again_if_late(now, router_.to_fronts());
   }
 }
 
 // A node becomes ready only while nothing holds its publishers back. It has then caught up, and
 // another node may be stopped. It stays ready through a pause that its clients survive, because one
-// late leader would otherwise take all nodes out of a load balancer.
+// late leader would otherwise take all nodes out of a load balancer. It also stays ready
+// beside shards that are down, as long as it may leave them out of publishes.
 void LeaseExchange::look_at_readiness(Instant now) {
   const bool was_ready = std::exchange(is_ready_, true);
   last_led_.resize(shards_.size());
-  for (const LocalShard& local : shards_) {
-    Instant& led = last_led_[local.id.value()];
-    const bool has_leader = local.leadership || shards_.leader_of(local.id);
+  std::int64_t down = 0;
+  for (KnownShard& known : shards_.known()) {
+    const ShardId shard = known.id();
+    Instant& led = last_led_[shard.value()];
+    const bool has_leader = shards_.leadership(shard) != nullptr || shards_.leader_of(shard);
     led = has_leader ? now : led;
-    const bool serves = has_leader && is_fresh(local.id, now) && has_caught_up(local.id, now);
-    const bool pauses = held_.may_own(local.id, now) && now < led + kElectionGrace;
-    is_ready_ = is_ready_ && (serves || (was_ready && pauses));
+    const bool serves = has_leader && is_fresh(shard, now) && has_caught_up(shard, now);
+    const bool pauses = held_.may_own(shard, now) && now < led + kElectionGrace;
+    const bool is_spared = !serves && held_.may_skip(shard, now) && !known.enrolled().empty();
+    const bool is_down = is_spared && !held_.may_own(shard, now);
+    known.client().set_down(is_down, router_.to_fronts());
+    down += is_down ? 1 : 0;
+    // A node that a pause has made unready recovers although a shard stays down.
+    is_ready_ = is_ready_ && (serves || is_down || (was_ready && (pauses || is_spared)));
   }
+  is_ready_ = is_ready_ && std::cmp_less(down, shards_.size());
+  probe_.shards_down_are(down);
 }
 
 void LeaseExchange::confirm(ShardId shard, Instant now) {
@@ -178,13 +215,21 @@ void LeaseExchange::ask(Instant now) {
       continue;  // The previous request may still be in the draft, and must stay.
     }
     records::PeerBatch& draft = peers_.sessions().to(node);
+    if (has_left_) {
+      draft.is_farewell = !is_edge(node);
+      continue;
+    }
     draft.lease_request = request;
     draft.lease_length = std::chrono::ceil<std::chrono::milliseconds>(held_.length());
     draft.lease_fresh_length = std::chrono::ceil<std::chrono::milliseconds>(held_.fresh_length());
     draft.statuses = peers_.gossip().told();
-    for (const LocalShard& local : shards_) {
-      if (local.client.leader() == node) {
-        draft.routes_known.push_back({local.id, local.replica->known_routes().value()});
+    if (shards_.identity().is_edge) {  // The storage nodes pass the others on.
+      std::erase_if(draft.statuses,
+                    [&](const auto& one) { return one.node != shards_.identity().node; });
+    }
+    for (KnownShard& known : shards_.known()) {
+      if (known.client().leader() == node) {
+        draft.routes_known.push_back({known.id(), known.known_routes().value()});
       }
     }
   }
@@ -208,6 +253,7 @@ void LeaseExchange::forget(NodeId node) {
   former_.push_back(node);
   if (former_.size() > kFormerMembersMax) {
     lengths_.forget(former_.front());
+    farewells_.erase(former_.front());
     former_.pop_front();
   }
 }
@@ -218,7 +264,31 @@ void LeaseExchange::has_new_leader(ShardId shard) {
   }
 }
 
+bool LeaseExchange::say_farewell() {
+  if (!std::exchange(has_left_, true)) {
+    ask_again();
+  }
+  return std::ranges::all_of(peers_.sessions().partners(), [&](NodeId node) {
+    return is_edge(node) || farewells_.contains(node) || !peers_.sessions().is_open(node);
+  });
+}
+
+void LeaseExchange::hear_farewell(NodeId from) {
+  if (is_edge(from) == shards_.identity().is_edge) {
+    return;
+  }
+  farewells_.insert(from);
+  if (is_edge(from)) {
+    requests_.erase(from);
+    peers_.sessions().to(from).is_farewell = true;
+    next_look_ = Instant::min();
+  }
+}
+
 void LeaseExchange::hear_request(NodeId from, const records::PeerBatch& peer_batch) {
+  if (shards_.identity().is_edge) {
+    return;  // The request has only brought the statuses.
+  }
   lengths_.hear(from, peer_batch.from, {peer_batch.lease_length, peer_batch.lease_fresh_length});
   std::deque<LeaseRequest>& requests = requests_[from];
   requests.push_back({peer_batch.lease_request, shards_.now(), std::vector<Reply>(shards_.size()),
@@ -229,15 +299,18 @@ void LeaseExchange::hear_request(NodeId from, const records::PeerBatch& peer_bat
 }
 
 void LeaseExchange::hear(NodeId from, const records::Lease& lease) {
-  LocalShard* local = shards_.find(lease.shard);
-  if (local == nullptr) {
+  KnownShard* known = shards_.known().find(lease.shard);
+  if (known == nullptr) {
     return;
   }
   held_.renewed(from, lease, shards_.now());
+  if (held_.may_own(lease.shard, shards_.now())) {
+    known->client().set_down(false, router_.to_fronts());
+  }
   // The next entry may not come soon, so check now whether the lease on routes is valid.
-  held_.knows(lease.shard, local->replica->applied());
-  if (local->client.leader() == from) {
-    local->client.set_attachment(lease.attachment, router_.to_fronts());
+  held_.knows(lease.shard, known->applied());
+  if (known->client().leader() == from) {
+    known->client().set_attachment(lease.attachment, router_.to_fronts());
   }
 }
 
@@ -262,11 +335,11 @@ void LeaseExchange::applied(LocalShard& local, Instant now) {
 }
 
 void LeaseExchange::heard(ShardId shard, const records::RoutesTold& routes) {
-  ShardReplica& replica = shards_.replica(shard);
+  KnownShard& known = shards_.known().at(shard);
   const auto leader = shards_.leader_of(shard);
   // A leader on this node needs no message: it checks the known routes in each turn.
-  if (replica.front_routes().heard(routes) && leader) {
-    peers_.sessions().to(*leader).routes_known.push_back({shard, replica.known_routes().value()});
+  if (known.front_routes().heard(routes) && leader) {
+    peers_.sessions().to(*leader).routes_known.push_back({shard, known.known_routes().value()});
   }
 }
 

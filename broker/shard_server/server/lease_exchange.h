@@ -8,6 +8,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "broker/shard_server/common/leases.h"
@@ -18,13 +19,23 @@ namespace godwit::shard_server {
 
 class LeaseExchange {
  public:
-  LeaseExchange(LocalShards& shards, PeerNodes& peers, AnswerRouter& router)
-      : shards_(shards), peers_(peers), router_(router), held_(shards.limits().lease) {}
+  LeaseExchange(LocalShards& shards, PeerNodes& peers, AnswerRouter& router, Probe& probe)
+      : shards_(shards),
+        peers_(peers),
+        router_(router),
+        probe_(probe),
+        held_(shards.limits().lease) {}
 
   // Keeps a client's waiting publishes from arriving after those that it sends at another node
-  // (P-22): suspends the lanes while a lease is stale, and gives up the publishes of lost sessions.
-  // Call it first in each turn.
+  // (P-22): suspends the lanes that have publishes under a stale lease, and gives up those of lost
+  // sessions. Call it first in each turn.
   void guard_lanes(Instant now);
+  // Does so for a publish that is about to enter its lane.
+  void guard(Lane& lane, const Publish& publish) const {
+    if (!stale_.empty() && is_under_stale_lease(publish.record)) {
+      lane.set_suspended(true);
+    }
+  }
   // Refuses the waiting publishes of the clients of these shards, of one front or of all.
   void give_up(const std::vector<ShardId>& lost, std::optional<ThreadIndex> of_front);
   // Returns true for a publish that `give_up` would have refused, had its front not stalled.
@@ -33,7 +44,9 @@ class LeaseExchange {
   }
   // Grants the requested leases, acts on expired ones, and tells the fronts. Call it in each turn.
   void keep(Instant now);
-  // Returns whether clients of this node can have sessions in every shard.
+  [[nodiscard]] Instant next_look() const { return next_look_; }
+  [[nodiscard]] Leases& held() { return held_; }
+  // Returns whether clients of this node can have sessions in every shard that is not down.
   [[nodiscard]] bool is_ready() const { return is_ready_; }
   [[nodiscard]] bool is_fresh(ShardId shard, Instant now) const {
     return held_.is_fresh(shard, now);
@@ -57,6 +70,11 @@ class LeaseExchange {
   void forget(NodeId node);
   // Asks at once if this process has missed a renewal, because the shard had no leader.
   void has_new_leader(ShardId shard);
+  // Tells the storage nodes that this edge node has no clients any more, so that they end its
+  // attachments at once. Returns true when all that it reaches have heard that.
+  [[nodiscard]] bool say_farewell();
+  [[nodiscard]] bool has_left() const { return has_left_; }
+  void hear_farewell(NodeId from);
   void hear_request(NodeId from, const records::PeerBatch& peer_batch);
   void hear(NodeId from, const records::Lease& lease);
   void hear(const records::AttachReply& reply) {
@@ -90,7 +108,8 @@ class LeaseExchange {
   void grant(NodeId node, LeaseRequest& request, Instant now);
   // Returns whether `node` is likely to use a lease on the routes of a shard that is led here.
   [[nodiscard]] bool follows_closely(ShardId shard, NodeId node) const;
-  void look(LocalShard& local, Instant now);
+  [[nodiscard]] bool is_under_stale_lease(std::string_view record) const;
+  void look(KnownShard& known, Instant now);
   void look_at_readiness(Instant now);
   // Renews this process's lease for a shard led here, from the time of a quorum's last
   // confirmation.
@@ -100,13 +119,16 @@ class LeaseExchange {
   LocalShards& shards_;
   PeerNodes& peers_;
   AnswerRouter& router_;
+  Probe& probe_;
   Leases held_;
   LeaseLengths lengths_;
   std::deque<NodeId> former_;  // The latest former members, which `lengths_` still has.
   std::map<NodeId, std::deque<LeaseRequest>> requests_;  // Each node's latest requests.
   Instant next_look_ = Instant::min();                   // Next check for expired leases.
   std::vector<Instant> last_led_;  // By shard: the last check at which it had a leader.
-  bool are_lanes_suspended_ = false;
+  std::vector<bool> stale_;        // By shard; empty while no lease is stale.
+  bool has_left_ = false;
+  std::set<NodeId> farewells_;            // The nodes that have sent one.
   bool is_ready_ = false;                 // Result of the last check.
   std::vector<ShardId> with_new_routes_;  // Shards led here whose routes changed in this turn.
 };

@@ -58,14 +58,6 @@ bool keeps_up(const raft::Raft& core, raft::ReplicaId follower, raft::LogIndex a
          peer->match().value() + kLagMax >= core.log().last().index.value();
 }
 
-LocalShard::LocalShard(std::unique_ptr<ShardReplica> its_replica, const ServerIdentity& identity,
-                       const ServerLimits& limits)
-    : id(its_replica->shard().id()),
-      replica(std::move(its_replica)),
-      client(id, limits, Lane(identity.process, [of = replica.get()](std::string_view record) {
-               return of->receivers_of(record);
-             })) {}
-
 void LocalShard::step_down(Answers& answers) {
   if (leadership) {
     leadership->end(answers);
@@ -84,7 +76,12 @@ LocalShards::LocalShards(const ServerPorts& ports, const ServerIdentity& identit
       queue_(ports.store),
       driver_({listeners.transport, queue_, listeners.state_machine, listeners.observer,
                ports.clock, ports.random, ports.probe},
-              with_room_for_entries(options)) {}
+              with_room_for_entries(options)) {
+  while (identity.is_edge && known_.size() < identity.shard_count) {
+    Answers none;
+    known_.add(nullptr, identity_, limits_).client().serve(std::nullopt, none);
+  }
+}
 
 Result<std::unique_ptr<ShardReplica>, shard::ApplyError> LocalShards::read(
     FoundReplica& found) const {
@@ -111,9 +108,9 @@ Result<std::unique_ptr<ShardReplica>, shard::ApplyError> LocalShards::read(
 }
 
 void LocalShards::add(std::unique_ptr<ShardReplica> replica, FoundReplica found) {
-  const LocalShard& added = all_.emplace_back(std::move(replica), identity_, limits_);
-  CHECK(added.id.value() + 1U == all_.size());
-  busy_.add();
+  KnownShard& known = known_.add(replica.get(), identity_, limits_);
+  CHECK(known.id() == replica->shard().id());
+  all_.emplace_back(std::move(replica), known);
   holdings_.emplace_back();
   driver_.add({found.group, found.id == raft::ReplicaId() ? kNoReplica : found.id},
               std::move(found.recovered));
@@ -125,6 +122,9 @@ Leadership* LocalShards::leadership(ShardId shard) {
 }
 
 std::optional<NodeId> LocalShards::leader_of(ShardId shard) const {
+  if (identity_.is_edge && shard.value() < known_.size()) {
+    return known_.at(shard).client().leader();
+  }
   const replica::Group* group = driver_.find_group(group_of(shard));
   if (group == nullptr) {
     return std::nullopt;  // The shard does not exist; messages for it wait forever.
@@ -184,8 +184,8 @@ std::vector<WillToMatch> LocalShards::waiting_wills() const {
 
 void LocalShards::change_users(const Namesakes::Hashes& left, const Namesakes::Hashes& came) {
   std::vector<records::Epoch> epochs;
-  for (const LocalShard& local : all_) {
-    epochs.push_back(local.replica->shard().last_epoch());
+  for (const KnownShard& known : known_) {
+    epochs.push_back(known.last_epoch());
   }
   namesakes_.left(left, std::move(epochs));
   namesakes_.came(came);

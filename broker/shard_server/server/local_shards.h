@@ -1,5 +1,5 @@
-// LocalShards is the table of this process's shards, with the driver of their Raft groups. Every
-// role of the shard server finds the shards here.
+// LocalShards is the table of this process's replicas, with the driver of their Raft groups. An
+// edge node has none. What a node has of every shard, with or without a replica, is in `known()`.
 //
 // Owned by the shard server, used on its thread. Pure.
 #pragma once
@@ -14,12 +14,12 @@
 
 #include "broker/records/group_list.h"
 #include "broker/shard_server/client/namesakes.h"
-#include "broker/shard_server/client/shard_client.h"
-#include "broker/shard_server/common/busy_shards.h"
 #include "broker/shard_server/common/probe.h"
 #include "broker/shard_server/leader/leadership.h"
 #include "broker/shard_server/members/stored_member.h"
 #include "broker/shard_server/replica/front_feed.h"
+#include "broker/shard_server/replica/known_shards.h"
+#include "broker/shard_server/replica/outline_history.h"
 #include "cluster/replica/disk/commit_queue.h"
 #include "cluster/replica/driver.h"
 
@@ -33,10 +33,10 @@ struct ServerPorts {
   MetricSheet& metrics;
 };
 
-// This process has three roles in a shard: it has a replica, it is a client, and it may lead.
+// A shard of which this process has a replica, and which it may lead.
 struct LocalShard {
-  LocalShard(std::unique_ptr<ShardReplica> its_replica, const ServerIdentity& identity,
-             const ServerLimits& limits);
+  LocalShard(std::unique_ptr<ShardReplica> its_replica, KnownShard& known)
+      : id(known.id()), replica(std::move(its_replica)), client(known.client()) {}
 
   // Returns the leadership if it is ready to decide (Leadership::knows_all), or else null.
   [[nodiscard]] Leadership* ready_leadership() {
@@ -51,7 +51,8 @@ struct LocalShard {
 
   const ShardId id;
   const std::unique_ptr<ShardReplica> replica;
-  ShardClient client;
+  ShardClient& client;
+  OutlineHistory history;
   std::optional<Leadership> leadership;
   std::optional<KeptCopy> kept;  // Set while a new replica is behind the one that it replaces.
 };
@@ -98,11 +99,12 @@ class LocalShards {
 
   // A shard is busy once it is handed out for a change, so no role can forget to wake it.
   [[nodiscard]] LocalShard& at(ShardId shard) {
-    LocalShard& local = all_.at(shard.value());
-    busy_.wake(shard);
-    return local;
+    CHECK(shard.value() < all_.size());
+    busy().wake(shard);
+    return all_[shard.value()];
   }
-  // Returns null if there is no such shard. Use it for every number that another node has sent.
+  // Returns null without a replica of the shard. Use it for every number that another node has
+  // sent.
   [[nodiscard]] LocalShard* find(ShardId shard) {
     return shard.value() < all_.size() ? &at(shard) : nullptr;
   }
@@ -110,6 +112,7 @@ class LocalShards {
   // Returns null if the shard is not led here.
   [[nodiscard]] Leadership* leadership(ShardId shard);
   [[nodiscard]] const raft::Raft& core(ShardId shard) const {
+    CHECK(shard.value() < all_.size());
     return *driver_.find(group_of(shard));
   }
   // Returns the node that leads the shard, or nothing if that is this node or is unknown.
@@ -117,7 +120,10 @@ class LocalShards {
 
   // --- all shards ------------------------------------------------------------------------------
 
-  [[nodiscard]] std::size_t size() const { return all_.size(); }
+  [[nodiscard]] KnownShards& known() { return known_; }
+  [[nodiscard]] const KnownShards& known() const { return known_; }
+  // Returns the number of shards in the cluster. The functions below visit only replicas.
+  [[nodiscard]] std::size_t size() const { return known_.size(); }
   // Returns the next shard in a ring of all shards.
   [[nodiscard]] ShardId after(ShardId shard) const {
     const auto next = static_cast<std::uint16_t>(shard.value() + 1U);
@@ -126,11 +132,13 @@ class LocalShards {
   // Visits the busy shards in a ring that begins at `first`.
   template <class Visit>
   void for_each_busy(Visit visit, ShardId first = {}) {
-    busy_.for_each(first, [&](ShardId shard) { visit(all_[shard.value()]); });
+    if (!all_.empty()) {
+      busy().for_each(first, [&](ShardId shard) { visit(all_[shard.value()]); });
+    }
   }
-  [[nodiscard]] BusyShards& busy() { return busy_; }
+  [[nodiscard]] BusyShards& busy() { return known_.busy(); }
   [[nodiscard]] auto begin() {
-    busy_.wake_due(kNever);
+    busy().wake_due(kNever);
     return all_.begin();
   }
   [[nodiscard]] auto end() { return all_.end(); }
@@ -156,6 +164,7 @@ class LocalShards {
 
   // Records that a replica, or the whole node, cannot continue. Only the first failure is kept.
   void fail_with(std::optional<raft::GroupId> group, const std::string& text);
+  // Returns a text for the operator if a replica cannot continue. The process must then exit.
   [[nodiscard]] const std::string& failure() const { return failure_; }
 
  private:
@@ -165,8 +174,8 @@ class LocalShards {
   Clock& clock_;
   replica::CommitQueue queue_;
   replica::Driver driver_;
+  KnownShards known_;
   std::deque<LocalShard> all_;
-  BusyShards busy_;
   std::vector<Holdings> holdings_;  // By shard.
   Namesakes namesakes_;
   std::string failure_;

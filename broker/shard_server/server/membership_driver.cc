@@ -72,7 +72,11 @@ std::vector<replica::NewReplica> replicas_of(const membership::Change& change) {
 
 void MembershipDriver::start(const membership::Self& self, membership::Record record,
                              FoundReplica& meta) {
-  needs_.storage.add_meta(self.shape, meta);
+  if (self.is_edge) {
+    probe_.runs_as_edge();
+  } else {
+    needs_.storage.add_meta(self.shape, meta);
+  }
   membership_.emplace(self, std::move(record), needs_.random);
   follow_record();
 }
@@ -149,7 +153,8 @@ void MembershipDriver::look(Instant now) {
   membership::LocalFacts facts{.copied_bytes = needs_.storage.incoming().received_bytes(),
                                .is_stopping = leaves_since_.has_value(),
                                .lacks_space = needs_.peers.load().lacks_space};
-  for (std::uint32_t group = 0; group < membership_->self().shape.groups; ++group) {
+  const membership::Self& self = membership_->self();
+  for (std::uint32_t group = 0; !self.is_edge && group < self.shape.groups; ++group) {
     const auto& replica = facts.replicas.emplace_back(local_replica(raft::GroupId(group)));
     was_cast_out_ |= replica.id != raft::ReplicaId() && replica.condition == Condition::kMissing;
   }
@@ -248,12 +253,12 @@ void MembershipDriver::follow_record() {
     answers.tell_every(needs_.shards.identity().thread_count, records::NodeNamed{record.node});
   }
   for (const NodeId partner : needs_.peers.sessions().partners()) {
-    if (record.state->find(partner) == nullptr) {
+    if (record.state->find_member(partner) == nullptr) {
       needs_.peers.remove(partner, answers);
       needs_.leases.forget(partner);
     }
   }
-  for (const membership::Node& node : record.state->nodes) {
+  for (const membership::Node& node : record.state->members()) {
     needs_.peers.add(node.id);
   }
   needs_.peers.set_voters(voters_in(*record.state));
@@ -352,6 +357,10 @@ void MembershipDriver::note(const membership::Peers& peers) {
       incomplete_.push_back(node.id);
     }
   }
+  formers_.look(state, peers, needs_.shards.now());
+  if (own.is_edge) {
+    return;
+  }
   const membership::Node& self = *state.find(own.node);
   has_retired_ = may_stop_for_good(state, peers, self);
   if (leaves_since_ && needs_.peers.reaches_majority()) {
@@ -370,11 +379,16 @@ void MembershipDriver::note(const std::optional<membership::Wait>& wait, Instant
   probe_.waits(lasting_wait_);
 }
 
+// Edge nodes may come and go all the time, so nothing waits until the last of them is forgotten.
 bool MembershipDriver::has_former_owner(const LocalShard& local) const {
   const membership::State& state = *membership_->record().state;
   return std::ranges::any_of(local.replica->shard().lanes().attachments(), [&](const auto& one) {
-    return state.find(one.second.node) == nullptr;
+    return !is_edge(one.second.node) && state.find(one.second.node) == nullptr;
   });
+}
+
+bool MembershipDriver::is_former(NodeId node) const {
+  return membership_ && membership_->record().state && membership_->record().state->is_former(node);
 }
 
 bool MembershipDriver::is_incomplete(NodeId node) const {

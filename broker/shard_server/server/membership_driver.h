@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "broker/shard_server/members/former_members.h"
 #include "broker/shard_server/members/member_probe.h"
 #include "broker/shard_server/members/stored_member.h"
 #include "broker/shard_server/peers/peer_nodes.h"
@@ -51,7 +52,7 @@ class MembershipDriver {
   MembershipDriver(const Needs& needs, MetricSheet& metrics) : needs_(needs), probe_(metrics) {}
 
   // Call it once, before the first turn. If the stored state of `meta` is damaged, the replica is
-  // left out and `meta.damage` says why.
+  // left out and `meta.damage` says why. An edge node has an empty record, and ignores `meta`.
   void start(const membership::Self& self, membership::Record record, FoundReplica& meta);
 
   // --- other nodes -----------------------------------------------------------------------------
@@ -93,9 +94,13 @@ class MembershipDriver {
   [[nodiscard]] bool needs_mark() const { return membership_ && membership_->needs_mark(); }
   // Returns whether a member has reported a replica that is missing or new. It may be this node.
   [[nodiscard]] bool is_incomplete(NodeId node) const;
-  // Returns whether a node that was replaced or removed is still attached to the shard. Its clients
+  // Returns whether a former storage node is still attached to the shard. Its clients
   // wait for the end of its lease then, wherever they connect (P-9). This node must take part.
   [[nodiscard]] bool has_former_owner(const LocalShard& local) const;
+  // Returns whether the stored state has given this id, and no longer has it.
+  [[nodiscard]] bool is_former(NodeId node) const;
+  // Returns whether every member had stored such a state at least kOwnerLease ago. It stays true.
+  [[nodiscard]] bool is_shut_out(NodeId node) const { return formers_.is_shut_out(node); }
   // Returns whether this node, which leaves, has to go on for now because votes are moving.
   [[nodiscard]] bool is_needed() const { return is_needed_; }
   // Returns whether this node is being removed and has no votes left. It has to stop then.
@@ -129,6 +134,7 @@ class MembershipDriver {
 
   Needs needs_;
   MemberProbe probe_;
+  FormerMembers formers_{kOwnerLease};
   std::optional<membership::Membership> membership_;
   std::map<membership::Address, PeerLink> links_;
   std::vector<membership::Address> dialed_;

@@ -24,7 +24,8 @@ void Proposer::met(NodeId node, bool knows_verdicts) {
 }
 
 void Proposer::partners_changed() {
-  const std::vector<NodeId> partners = peer_sessions_.partners();
+  std::vector<NodeId> partners = peer_sessions_.partners();
+  std::erase_if(partners, is_edge);  // They apply no entries.
   std::erase_if(knows_verdicts_,
                 [&](const auto& one) { return std::ranges::count(partners, one.first) == 0; });
   rules_.writes_verdicts =
@@ -148,6 +149,13 @@ bool Proposer::is_held(const LocalShard& local) const {
 }
 
 void Proposer::let_shards_rest() {
+  if (shards_.identity().is_edge) {
+    shards_.known().for_each_busy([&](const KnownShard& known) {
+      if (!known.client().has_news()) {
+        shards_.busy().rest(known.id(), kNever);
+      }
+    });
+  }
   shards_.for_each_busy([&](const LocalShard& local) {
     const bool has_work = local.leadership ? local.client.has_unsent() ||
                                                  !local.leadership->may_rest() || is_held(local)

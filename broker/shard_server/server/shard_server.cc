@@ -39,12 +39,15 @@ ShardServer::ShardServer(const ServerPorts& ports, const ServerIdentity& identit
       lanes_(shards_, peers_.sessions(), router_, probe_),
       performer_(shards_.identity(), router_, lanes_),
       proposer_(shards_, peers_.sessions(), router_, performer_),
-      leases_(shards_, peers_, router_),
+      leases_(shards_, peers_, router_, probe_),
       members_({shards_, peers_, storage_, router_, proposer_, leases_, ports.random},
                ports.metrics),
       balancer_(shards_, peers_, members_, probe_),
       barriers_(shards_, peers_.sessions(), router_),
-      batches_({shards_, peers_, router_, lanes_, performer_, proposer_, leases_, barriers_}) {}
+      outlines_({shards_, peers_.sessions(), router_, leases_, probe_}),
+      witnesses_({shards_, peers_.sessions(), leases_.held(), members_}),
+      batches_({shards_, peers_, router_, lanes_, performer_, proposer_, leases_, barriers_,
+                outlines_, witnesses_}) {}
 
 Result<void, shard::ApplyError> ShardServer::add(std::unique_ptr<ShardReplica> replica,
                                                  FoundReplica found) {
@@ -71,14 +74,15 @@ void ShardServer::take(records::ShardMail& mail) {
       continue;
     }
     storage_.payloads().intake().shorten(one.record);
-    ShardClient& client = shards_.at(one.shard).client;
+    ShardClient& client = shards_.known().at(one.shard).client();
+    leases_.guard(client.lane(), one);
     client.append_to_lane(std::move(one), now, router_.to_fronts());
   }
   for (const records::NodePublish& message : mail.node_publishes) {
     peers_.bring(message);
   }
   for (const records::ClientLeft& client : mail.clients_left) {
-    shards_.at(client.shard).client.leave(client.connection);
+    shards_.known().at(client.shard).client().leave(client.connection);
   }
   for (Request& one : mail.requests) {
     request(std::move(one));
@@ -112,18 +116,19 @@ void ShardServer::take(records::ShardMail& mail) {
 }
 
 void ShardServer::request(Request request) {
-  LocalShard& local = shards_.at(request.shard);
+  const ShardId shard = request.shard;
   if (auto* open = std::get_if<records::Open>(&request.command)) {
-    open->namesake_until = shards_.namesakes().until(open->user_name, local.id);
+    open->namesake_until = shards_.namesakes().until(open->user_name, shard);
   }
   storage_.payloads().intake().shorten(request.command);
   if (peers_.exist()) {
-    if (shards_.identity().level < membership::kScaleLevel || !local.client.join(request.command)) {
-      local.client.ask(std::move(request), router_.to_fronts());
+    ShardClient& client = shards_.known().at(shard).client();
+    if (shards_.identity().level < membership::kScaleLevel || !client.join(request.command)) {
+      client.ask(std::move(request), router_.to_fronts());
     }
   } else {
     // A node that is alone has no other leader to resend to, so it keeps no copy of the request.
-    proposer_.ask(local, std::move(request), NodeId());
+    proposer_.ask(shards_.at(shard), std::move(request), NodeId());
   }
 }
 
@@ -214,6 +219,7 @@ void ShardServer::turn() {
   }
   if (peers_.exist()) {
     const Instant now = shards_.now();
+    witnesses_.look(now);
     leases_.keep(now);
     balancer_.look(now);
     batches_.write(now);
@@ -265,7 +271,9 @@ Instant ShardServer::next_deadline() const {
   if (!members_.takes_part()) {
     return members_.next_deadline();
   }
-  return std::min({shards_.driver().next_deadline(), proposer_.next_deadline(),
+  // On a storage node, heartbeats cause the turns that leases need.
+  const Instant leases = shards_.identity().is_edge ? leases_.next_look() : kNever;
+  return std::min({leases, shards_.driver().next_deadline(), proposer_.next_deadline(),
                    peers_.sessions().next_deadline(), barriers_.next_deadline(),
                    members_.next_deadline(), storage_.next_deadline()});
 }
@@ -295,11 +303,12 @@ void ShardServer::role_changed(raft::GroupId group, const raft::RoleChange& chan
       leases_.has_new_leader(local.id);
     }
   }
+  outlines_.announce(local);
 }
 
 void ShardServer::apply(raft::GroupId group, const raft::Entry& entry,
                         const raft::Configuration& configuration) {
-  if (!failure().empty()) {
+  if (!shards_.failure().empty()) {
     return;
   }
   if (group == membership::kMetaGroup || entry.kind == raft::EntryKind::kConfiguration) {
@@ -329,6 +338,7 @@ void ShardServer::apply(raft::GroupId group, const raft::Entry& entry,
   }
   if (peers_.exist()) {
     leases_.applied(local, now);
+    outlines_.applied(local, now);
   }
   if (local.leadership) {
     probe_.applied(effects);
@@ -348,12 +358,12 @@ std::optional<raft::InstallSnapshot> ShardServer::snapshot(raft::GroupId group) 
 }
 
 void ShardServer::install(raft::GroupId group, const raft::InstallSnapshot& snapshot) {
-  if (!failure().empty()) {
+  if (!shards_.failure().empty()) {
     return;
   }
   storage_.install(group, snapshot, router_.to_fronts());
   members_.wake();
-  if (group != membership::kMetaGroup && failure().empty()) {
+  if (group != membership::kMetaGroup && shards_.failure().empty()) {
     leases_.applied(shards_.at(shard_of(group)), shards_.now());
     holdings_changed_ = true;
   }
@@ -395,10 +405,14 @@ bool ShardServer::is_idle() const {
   // publishers are closed after their messages.
   const bool somebody_will_lead = members_.takes_part() && peers_.reaches_majority() &&
                                   !members_.is_incomplete(shards_.identity().node);
-  const auto is_done = [&](const LocalShard& local) {
-    return local.client.is_idle() || (!local.client.leader() && !somebody_will_lead);
+  const auto is_done = [&](const KnownShard& known) {
+    // Nobody tells an edge node that its leader has died.
+    const auto leader = known.client().leader();
+    const bool is_led =
+        leader && (!shards_.identity().is_edge || peers_.sessions().is_open(*leader));
+    return known.client().is_idle() || (!is_led && !somebody_will_lead);
   };
-  return std::ranges::all_of(shards_, is_done) && peers_.sessions().is_all_read() &&
+  return std::ranges::all_of(shards_.known(), is_done) && peers_.sessions().is_all_read() &&
          !balancer_.has_to_hand_over() && !members_.is_needed();
 }
 

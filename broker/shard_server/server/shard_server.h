@@ -76,10 +76,8 @@ class ShardServer final : private replica::StateMachine, private replica::Observ
   [[nodiscard]] std::vector<replica::CommitWork> take_work();
   // The result is always empty on a single node.
   [[nodiscard]] ToPeers take_to_peers();
-  // Returns a text for the operator if a replica cannot continue. The process must then exit.
-  [[nodiscard]] const std::string& failure() const { return shards_.failure(); }
   [[nodiscard]] bool has_work() const {
-    return members_.takes_part() && shards_.driver().has_work();
+    return members_.takes_part() && (shards_.driver().has_work() || outlines_.has_work());
   }
   [[nodiscard]] Instant next_deadline() const;
   // Returns the time by which a heartbeat must be sent or answered.
@@ -100,6 +98,11 @@ class ShardServer final : private replica::StateMachine, private replica::Observ
   void leave();
   // Returns whether no request is in progress and nothing remains to be sent.
   [[nodiscard]] bool is_idle() const;
+  // Ends the attachments of an idle edge node whose clients are all closed. Call it, with turns in
+  // between, until it returns true.
+  [[nodiscard]] bool say_farewell() {
+    return !shards_.identity().is_edge || !members_.takes_part() || leases_.say_farewell();
+  }
   // Hands all changed state to the commit thread now. Call it before an orderly shutdown.
   void save_all() { storage_.save_all(); }
 
@@ -136,6 +139,8 @@ class ShardServer final : private replica::StateMachine, private replica::Observ
   MembershipDriver members_;
   LeaderBalancer balancer_;
   RetainedBarriers barriers_;
+  OutlineExchange outlines_;
+  WitnessExchange witnesses_;
   BatchExchange batches_;
 };
 

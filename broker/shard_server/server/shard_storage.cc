@@ -290,10 +290,14 @@ void ShardStorage::sweep_payloads(Instant now) {
   for (const LocalShard& local : std::as_const(shards_)) {
     payloads_.trim_log(*local.replica);
     is_snapshot_arriving = is_snapshot_arriving || incoming_.is_arriving(group_of(local.id));
-    local.client.add_refs(waiting);
+    local.history.add_refs(waiting);
     if (local.leadership) {
       local.leadership->proposals().add_refs(waiting);
+      local.leadership->feeds().add_refs(waiting);
     }
+  }
+  for (const KnownShard& known : std::as_const(shards_).known()) {
+    known.client().add_refs(waiting);
   }
   if (!is_snapshot_arriving) {
     payloads_.end_snapshots();

@@ -28,6 +28,9 @@ class Backlogs {
   void set_level(NodeId node, std::uint32_t level) {
     const std::lock_guard lock(mutex_);
     streams_[node].level = level;
+    // Edge nodes and guests have ever new ids.
+    std::erase_if(streams_,
+                  [](const auto& one) { return one.second.level == 0 && one.second.bytes == 0; });
   }
   [[nodiscard]] std::uint32_t level(NodeId node) {
     const std::lock_guard lock(mutex_);

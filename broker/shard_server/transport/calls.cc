@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/encoding/big_endian.h"
+#include "base/encoding/edge_ids.h"
 #include "cluster/peer/wire/hello.h"
 
 namespace godwit::transport {
@@ -60,7 +61,9 @@ void Calls::up(NodeId node, std::uint32_t level) {
 
 void Calls::down(NodeId node) {
   const std::lock_guard lock(mutex_);
-  if (const auto link = links_.find(node); link != links_.end()) {
+  if (is_edge(node)) {
+    links_.erase(node);  // Each process has a new id.
+  } else if (const auto link = links_.find(node); link != links_.end()) {
     link->second.is_up = false;
   }
   std::erase_if(open_, [&](const auto& call) {

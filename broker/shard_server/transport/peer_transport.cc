@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/encoding/big_endian.h"
+#include "base/encoding/edge_ids.h"
 #include "broker/records/peers/peer_batch_codec.h"
 #include "cluster/peer/ports/settings.h"
 #include "cluster/peer/wire/raft_messages.h"
@@ -29,6 +30,17 @@ constexpr std::uint16_t kCall = 5;
 // Most sends need no token, because an outcome names the node and the stream. Only on the raft
 // stream is there a token: the size of the send.
 constexpr peer::SendToken kNoToken;
+
+// Returns whether the batch has a frame that only a node with replicas may send.
+bool needs_replicas(const peer::Received& received) {
+  return std::ranges::any_of(received.frames, [&](const peer::Frame& frame) {
+    const std::uint16_t kind = frame.header.kind;
+    return received.stream == StreamKind::kRaft ||
+           (received.stream == StreamKind::kSnapshot && kind != kPayloadNote) ||
+           (received.stream == StreamKind::kStatus &&
+            (kind == kProgressNote || kind == kChunkWord));
+  });
+}
 
 void tell_unreachable(const std::set<NodeId>& nodes, PeerEventReceiver& receiver) {
   std::vector<PeerEvent> events;
@@ -202,7 +214,15 @@ bool PeerTransport::receive(peer::Received& received) {
     return false;
   }
   std::vector<PeerEvent> events;
-  if (!read(received, events)) {
+  if (is_edge(received.from) && needs_replicas(received)) {
+    probe_.refused_from_edge();
+    log_.client_event(
+        LogLevel::kWarn, "edge_send_refused",
+        {{"address", received.address},
+         {"stream", name_of(received.stream)},
+         {"detail", "an edge node has sent what only a storage node may send; stop that process"}});
+    events.emplace_back(Unreachable{received.from});
+  } else if (!read(received, events)) {
     // The sender or this node is faulty. The input is discarded, and both begin a new peer session.
     probe_.was_unreadable();
     events.clear();
@@ -295,7 +315,7 @@ bool PeerTransport::read_status(const peer::Received& received, const peer::Fram
 bool PeerTransport::read_report(const peer::Received& received, const peer::Frame& frame,
                                 std::vector<PeerEvent>& events) {
   auto report = membership::decode_report(frame.body, shape_);
-  if (!report) {
+  if (!report || (is_edge(received.from) && !report->is_edge)) {
     return false;
   }
   events.emplace_back(

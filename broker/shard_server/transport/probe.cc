@@ -8,6 +8,11 @@ Probe::Probe(MetricSheet& sheet)
                                 .help = "Peer batches received from other nodes."})),
       unreadable_(&sheet.add({.kind = MetricKind::kCounter,
                               .name = "godwit_cluster_unreadable_total",
-                              .help = "What came from other nodes and could not be read."})) {}
+                              .help = "What came from other nodes and could not be read."})),
+      refused_from_edges_(
+          &sheet.add({.kind = MetricKind::kCounter,
+                      .name = "godwit_cluster_edge_sends_refused_total",
+                      .help = "What came from edge nodes and may come only from storage nodes."})) {
+}
 
 }  // namespace godwit::transport

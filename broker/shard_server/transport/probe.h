@@ -14,10 +14,12 @@ class Probe {
 
   void peer_batch_received() { peer_batches_->increment(); }
   void was_unreadable() { unreadable_->increment(); }
+  void refused_from_edge() { refused_from_edges_->increment(); }
 
  private:
   Metric* peer_batches_;
   Metric* unreadable_;
+  Metric* refused_from_edges_;
 };
 
 }  // namespace godwit::transport

@@ -10,8 +10,8 @@
 
 namespace godwit::cluster_sim {
 
-inline node_sim::ClientPlan draw_plan(sim::Chance& chance, std::uint64_t number,
-                                      bool lacks_places) {
+inline node_sim::ClientPlan draw_plan(sim::Chance& chance, std::uint64_t number, bool lacks_places,
+                                      bool loses_shards) {
   using mqtt::Qos;
   node_sim::ClientPlan plan{.name = fmt::format("client-{}", number),
                             .is_durable = !chance.one_in(3),
@@ -22,6 +22,7 @@ inline node_sim::ClientPlan draw_plan(sim::Chance& chance, std::uint64_t number,
     plan.will = Qos(1 + chance.below(2));
   }
   plan.receive_maximum = static_cast<std::uint16_t>(1 + chance.below(30));
+  plan.may_lack_places = loses_shards;  // A shard that is down causes the same refusal.
   plan.mixes_retain = !lacks_places;
   if (lacks_places) {
     // Older versions would be disconnected repeatedly.

@@ -5,14 +5,11 @@
 #include <array>
 #include <deque>
 #include <exception>
-#include <memory>
 
 #include "tests/sim/chance.h"
+#include "tests/sim/cluster/brokers.h"
 #include "tests/sim/cluster/client_plan.h"
-#include "tests/sim/cluster/gossip_watch.h"
 #include "tests/sim/node/client.h"
-#include "tests/testkit/server_network.h"
-#include "tests/testkit/world_shards.h"
 
 namespace godwit::cluster_sim {
 namespace {
@@ -20,15 +17,12 @@ namespace {
 using mqtt::Qos;
 using node_sim::ClientPlan;
 using node_sim::SimClient;
-using shard_server::kNodes;
 using testkit::FrontWorld;
 
 constexpr std::uint64_t kClients = 5;
 constexpr std::uint64_t kSteps = 3'000;
 // Number of retained topics if `lacks_places_`.
 constexpr std::uint64_t kTopicsKept = 2 * kClients;
-constexpr Instant kBegin{std::chrono::hours(1)};
-constexpr Duration kHealingRound = std::chrono::milliseconds(20);
 constexpr int kHealingRoundsMax = 6'000;
 // These rounds last longer than any lease, election or retry.
 constexpr int kQuietRounds = 500;
@@ -40,11 +34,11 @@ class World {
         lacks_places_(seed % 4 == 0),
         loses_disk_(seed % 4 == 1),
         trace_(readable),
-        network_(seed, [this](std::size_t place) {
-          return nodes_.at(place) == nullptr ? nullptr : &nodes_.at(place)->shards().server();
-        }) {
+        layout_(layout_of(seed)),
+        brokers_(seed, layout_) {
     for (std::uint64_t number = 0; number < kClients; ++number) {
-      clients_.emplace_back(draw_plan(chance_, number, lacks_places_), ledger_, trace_);
+      clients_.emplace_back(draw_plan(chance_, number, lacks_places_, layout_.has_five()), ledger_,
+                            trace_);
       at_.push_back(0);
     }
     faults_ = {.frames_lost = chance_.one_in(2) ? below(10) : 0,
@@ -54,26 +48,21 @@ class World {
     has_rules_ = has_group_ && chance_.one_in(2);
     goes_away_one_in_ = 300 + below(1'000);
     // Long steps of time let leases expire; short ones make many events overlap.
-    pass_milliseconds_max_ = chance_.one_in(4) ? 500 : 50;
-    limits_ = shard_server::limits_of_seed(seed);
-    level_ = shard_server::level_of_seed(seed);
-    limits_.unwritten_time_max = std::chrono::milliseconds(1 + below(200));
-    limits_.entries_in_flight_max = 1 + below(4);
-    limits_.entry_bytes_max = 1 + below(2'000);
-    std::vector<NodeId> members;
-    for (std::size_t place = 0; place < kNodes; ++place) {
-      members.push_back(shard_server::node_at(place));
-    }
-    for (std::size_t place = 0; place < kNodes; ++place) {
-      disks_.at(place).node = shard_server::node_at(place);
-      disks_.at(place).members = members;
+    pass_milliseconds_max_ = chance_.one_in(4) ? 500 : 50 * pace();
+    layout_.limits.unwritten_time_max = std::chrono::milliseconds(1 + below(200));
+    layout_.limits.entries_in_flight_max = 1 + below(4);
+    layout_.limits.entry_bytes_max = 1 + below(2'000);
+    for (std::size_t place = 0; place < places_; ++place) {
       start(place);
     }
   }
 
   testkit::SeedOutcome run() {
+    if (!layout_.has_only_founders()) {
+      brokers_.gather();
+    }
     network_.set_faults(faults_);
-    for (std::uint64_t step = 0; step < kSteps && is_well(); ++step) {
+    for (std::uint64_t step = 0; step < kSteps * pace() && is_well(); ++step) {
       this->step();
       ++outcome_.steps;
     }
@@ -82,18 +71,21 @@ class World {
       network_.set_faults({});
       heal();
     }
-    if (is_well() && nodes_.at(0)->shards().server().shards().identity().level < level_) {
+    if (is_well() && brokers_.server(0).shards().identity().level < layout_.level) {
       violate("the cluster has not played at the feature level of its seed");
     }
     violate(ledger_.judge());
     outcome_.acknowledged = ledger_.acknowledged_count();
-    outcome_.simulated = now_ - kBegin;
+    outcome_.simulated = now() - kBegin;
     outcome_.trace = trace_.hash();
     return outcome_;
   }
 
  private:
+  [[nodiscard]] Instant now() const { return brokers_.now(); }
   std::uint64_t below(std::uint64_t count) { return chance_.below(count); }
+  // With further nodes a run has more and longer steps, so that its faults outlast the leases.
+  [[nodiscard]] std::uint64_t pace() const { return layout_.has_only_founders() ? 1 : 2; }
   // Records the first violation; an empty text means none.
   void violate(const std::string& what) {
     if (outcome_.violation.empty()) {
@@ -102,7 +94,7 @@ class World {
   }
   bool is_well() {
     violate(ledger_.complaint());
-    violate(network_.problem());
+    violate(brokers_.problem());
     for (const SimClient& client : clients_) {
       violate(client.complaint());
     }
@@ -112,19 +104,15 @@ class World {
   // --- nodes -----------------------------------------------------------------------------------
 
   void start(std::size_t place) {
-    const testkit::WorldProcess process{disks_.at(place), ++lives_.at(place), now_, limits_};
     testkit::WorldOptions options;
-    options.policy = policies_.at(place);
-    options.process = &process;
     options.seed = chance_.next_u64();
     options.thread_count = static_cast<std::uint16_t>(1 + below(2));
     if (lacks_places_) {
       // The limit differs at each start, and is lower than the clients need.
       options.retained.messages_max = *options.seed % kTopicsKept;
     }
-    nodes_.at(place) = std::make_unique<FrontWorld>(options);
-    gossip_.started(place);
-    trace_.say(now_, "node {} starts, with {} threads", place, options.thread_count);
+    brokers_.start(place, options);
+    trace_.say(now(), "node {} starts, with {} threads", place, options.thread_count);
   }
 
   void go_away() {
@@ -133,40 +121,79 @@ class World {
     for (SimClient& client : clients_) {
       client.nodes_part();
     }
-    away_ = below(kNodes);
+    away_ = below(places_);
+    if (layout_.has_five() && !chance_.one_in(4)) {
+      return lose_some_of_five();
+    }
+    if (layout_.edges > 0 && chance_.one_in(2)) {
+      return trouble_edge();
+    }
     if (chance_.one_in(6)) {
       return be_slow();
     }
     if (chance_.one_in(4)) {
-      part(*away_, (*away_ + 1 + below(kNodes - 1)) % kNodes);
+      part(*away_, (*away_ + 1 + below(places_ - 1)) % places_);
       return leave_behind(*away_);
     }
     if (chance_.one_in(2)) {
-      trace_.say(now_, "node {} is cut off", *away_);
+      trace_.say(now(), "node {} is cut off", *away_);
       network_.cut_off(*away_, true);
       return leave_behind(*away_);
     }
-    const bool loses_disk = loses_disk_ && is_whole();
+    // A node that is ready has its votes, so the others can do without any one disk.
+    const bool loses_disk =
+        loses_disk_ && *away_ < layout_.storage_nodes && brokers_.are_ready(layout_.storage_nodes);
     const bool all_die = chance_.one_in(4);
-    for (std::size_t place = 0; place < kNodes; ++place) {
+    for (std::size_t place = 0; place < places_; ++place) {
       if (all_die || place == *away_) {
         die(place);
       }
     }
-    if (shard_server::Disk& disk = disks_.at(*away_); loses_disk) {
-      trace_.say(now_, "node {} has lost its disk", *away_);
-      disk = {.node = disk.node, .members = disk.members, .serial = lives_.at(*away_)};
+    if (loses_disk) {
+      trace_.say(now(), "node {} has lost its disk", *away_);
+      brokers_.lose_disk(*away_);
     }
-    for (std::size_t place = 0; place < kNodes; ++place) {
-      if (place != *away_ && nodes_.at(place) == nullptr) {
+    for (std::size_t place = 0; place < places_; ++place) {
+      if (place != *away_ && !brokers_.runs(place)) {
         start(place);
       }
     }
   }
-  // A node that is ready has its votes, so the other two can do without any one disk.
-  [[nodiscard]] bool is_whole() const {
-    return std::ranges::all_of(nodes_,
-                               [](const auto& node) { return node->shards().server().is_ready(); });
+
+  // Some shards lose their majority. A single node instead misses routes, before the next fault.
+  void lose_some_of_five() {
+    const std::size_t other = below(layout_.storage_nodes);
+    lasts_until_ = now() + std::chrono::seconds(10 + below(5));
+    if (other != *away_ && chance_.one_in(2)) {
+      die(*away_);
+      return die(other);
+    }
+    trace_.say(now(), "nodes {} and {} are cut off together", *away_, other);
+    network_.split(*away_, other);
+    leave_behind(*away_);
+  }
+  void trouble_edge() {
+    const std::size_t place = away_.emplace(layout_.storage_nodes + below(layout_.edges));
+    if (!brokers_.listens(place) || chance_.one_in(4)) {
+      return die(place);
+    }
+    if (chance_.one_in(3)) {
+      trace_.say(now(), "node {} stops", place);
+      return brokers_.stop(place);
+    }
+    const std::uint64_t how = below(3);
+    trace_.say(now(), "node {} is {}", place,
+               std::array{"frozen", "cut off", "frozen and cut off"}.at(how));
+    network_.freeze(place, how != 1);
+    network_.cut_off(place, how != 0);
+    lasts_until_ = now() + std::chrono::seconds(below(16));  // It may be dropped meanwhile.
+    leave_behind(place);
+  }
+  void restart_if_it_exits(std::size_t place) {
+    if (brokers_.exits(place)) {
+      die(place);
+      start(place);
+    }
   }
 
   // Slows the links between all nodes, with a different delay each time.
@@ -176,28 +203,28 @@ class World {
     Duration& delay_max =
         are_peer_batches ? faults.peer_batches_delay_max : faults.frames_delay_max;
     delay_max = std::chrono::milliseconds(below(2000));
-    trace_.say(now_, "{} take up to {} ms",
+    trace_.say(now(), "{} take up to {} ms",
                are_peer_batches ? "peer batches" : "elections and logs",
                delay_max / std::chrono::milliseconds(1));
     network_.set_faults(faults);
   }
   void part(std::size_t one, std::size_t other) {
     if (chance_.one_in(2)) {
-      trace_.say(now_, "nodes {} and {} do not reach each other", one, other);
+      trace_.say(now(), "nodes {} and {} do not reach each other", one, other);
       return network_.cut(one, other);
     }
     using enum shard_server::ServerNetwork::Streams;
     static constexpr std::array kStreams{kBoth, kFrames, kPeerBatches};
     static constexpr std::array kWhat{"in all", "of elections and logs", "in letters"};
     const std::size_t which = below(kStreams.size());
-    trace_.say(now_, "nodes {} and {} hear each other late, {}", one, other, kWhat.at(which));
+    trace_.say(now(), "nodes {} and {} hear each other late, {}", one, other, kWhat.at(which));
     network_.hold(one, other, kStreams.at(which));
   }
   void die(std::size_t place) {
-    shard_server::Disk& disk = disks_.at(place);
+    shard_server::Disk& disk = brokers_.disk(place);
     const std::size_t unsynced = disk.store.unsynced();
     const std::size_t kept = chance_.one_in(2) ? unsynced : below(unsynced + 1);
-    trace_.say(now_, "node {} dies; {} of {} unsynced writes are left", place, kept, unsynced);
+    trace_.say(now(), "node {} dies; {} of {} unsynced writes are left", place, kept, unsynced);
     disk.store.lose_power(kept);
     if (chance_.one_in(2)) {
       disk.markers.lose_power();
@@ -206,11 +233,10 @@ class World {
       if (at_[number] == place) {
         clients_[number].process_ended();
       }
-      clients_[number].node_ended(*nodes_.at(place));
+      clients_[number].node_ended(brokers_.node(place));
     }
     ledger_.process_ended();
-    nodes_.at(place).reset();
-    network_.ended(place);
+    brokers_.end(place);
   }
   // Moves some clients to another node before this node knows that it is cut off.
   void leave_behind(std::size_t place) {
@@ -221,11 +247,15 @@ class World {
     }
   }
   void come_back() {
-    if (away_ && nodes_.at(*away_) == nullptr) {
-      start(*away_);
-    } else if (away_) {
-      trace_.say(now_, "node {} is back", *away_);
+    for (std::size_t place = 0; place < places_; ++place) {
+      if (!brokers_.runs(place)) {
+        start(place);
+      }
+    }
+    if (away_) {
+      trace_.say(now(), "node {} is back", *away_);
       network_.cut_off(*away_, false);
+      network_.freeze(*away_, false);
       network_.mend();
       network_.set_faults(faults_);
     }
@@ -235,10 +265,14 @@ class World {
   // --- steps -----------------------------------------------------------------------------------
 
   void step() {
-    if (chance_.one_in(goes_away_one_in_)) {
+    if (lasts_until_ && now() >= *lasts_until_) {
+      lasts_until_.reset();
+      return chance_.one_in(2) ? go_away() : come_back();
+    }
+    if (!lasts_until_ && chance_.one_in(goes_away_one_in_)) {
       return go_away();
     }
-    if (away_ && chance_.one_in(500)) {
+    if (!lasts_until_ && away_ && chance_.one_in(500)) {
       return come_back();
     }
     const std::size_t number = below(clients_.size());
@@ -261,33 +295,17 @@ class World {
         return;
       case 7:
       case 8:
-        return pass(std::chrono::milliseconds(below(pass_milliseconds_max_)));
+        return brokers_.pass(std::chrono::milliseconds(below(pass_milliseconds_max_)));
       default:
-        return work(below(kNodes), below(6));
+        return work(below(places_), below(6));
     }
   }
 
-  void pass(Duration time) {
-    now_ += time;
-    for (const auto& node : nodes_) {
-      if (node != nullptr) {
-        node->pass_time(time);
-        node->shards().wake();
-      }
-    }
-    network_.deliver(now_);
-  }
-  void work(std::size_t place, std::uint64_t steps) {
-    if (nodes_.at(place) == nullptr) {
-      return;
-    }
-    while (steps-- > 0 && nodes_.at(place)->step()) {
-    }
-    network_.take_from(place, nodes_.at(place)->shards().kit().take_to_peers(), now_);
-    shard_server::ShardServer& server = nodes_.at(place)->shards().server();
-    violate(gossip_.look(place, server.gossip()));
-    if (server.shards().identity().level < level_ && !server.members().needs_mark()) {
-      server.members().promise_level();  // A node refuses until it has heard from all its peers.
+  void work(std::size_t first, std::uint64_t steps) {
+    for (std::size_t more = 0; more < pace() * pace(); ++more) {
+      const std::size_t place = (first + more) % places_;
+      brokers_.work(place, steps);
+      restart_if_it_exits(place);
     }
   }
 
@@ -307,14 +325,14 @@ class World {
   }
 
   // Connects the client to any running node except `but`.
-  void connect(std::size_t number, std::size_t but = kNodes) {
-    std::size_t place = below(kNodes);
-    while (nodes_.at(place) == nullptr || place == but) {
-      place = below(kNodes);
+  void connect(std::size_t number, std::size_t but = SIZE_MAX) {
+    std::size_t place = below(places_);
+    while (!brokers_.listens(place) || place == but) {
+      place = below(places_);
     }
     at_[number] = place;
-    FrontWorld& node = *nodes_.at(place);
-    trace_.say(now_, "{} goes to node {}", clients_[number].plan().name, place);
+    FrontWorld& node = brokers_.node(place);
+    trace_.say(now(), "{} goes to node {}", clients_[number].plan().name, place);
     clients_[number].connect(node, below(node.thread_count()));
   }
 
@@ -345,7 +363,7 @@ class World {
       return;
     }
     if (has_rules_ && chance_.one_in(10)) {
-      return change_rules(below(kNodes));
+      return change_rules(below(places_));
     }
     if (has_group_ && chance_.one_in(3)) {
       return client.join();
@@ -363,26 +381,21 @@ class World {
   void change_rules(std::size_t place) {
     const std::string& name = clients_[below(clients_.size())].plan().name;
     const bool has_others = chance_.one_in(2);
-    trace_.say(now_, "at node {} {} may see {} of the group", place, name,
+    trace_.say(now(), "at node {} {} may see {} of the group", place, name,
                has_others ? "little" : "nothing");
     ledger_.group().has_rules();
-    set_policy(place, node_sim::rules_against(name, has_others));
-  }
-  void set_policy(std::size_t place, std::shared_ptr<const access::Policy> policy) {
-    policies_.at(place) = std::move(policy);
-    if (nodes_.at(place) != nullptr) {
-      nodes_.at(place)->set_policy(*policies_.at(place));
-    }
+    brokers_.set_policy(place, node_sim::rules_against(name, has_others));
   }
 
   // --- the end ---------------------------------------------------------------------------------
 
   void heal() {
-    trace_.say(now_, "all is well");
-    for (std::size_t place = 0; place < kNodes; ++place) {
-      set_policy(place, access::Policy::allow_all());
+    trace_.say(now(), "all is well");
+    for (std::size_t place = 0; place < places_; ++place) {
+      brokers_.set_policy(place, access::Policy::allow_all());
     }
     bring_to_end();
+    violate(brokers_.are_ready(places_) ? "" : "a node is not ready");
     if (!is_well()) {
       return;
     }
@@ -395,8 +408,8 @@ class World {
     }
     bring_to_end();
     look_at_retained();
-    for (const auto& node : nodes_) {
-      if (node->metric("godwit_node_routes_differed_total") > 0) {
+    for (std::size_t place = 0; place < places_; ++place) {
+      if (brokers_.node(place).metric("godwit_node_routes_differed_total") > 0) {
         violate("a node knew other routes of another one than that has");
       }
     }
@@ -404,14 +417,15 @@ class World {
 
   // Connects a new client to each node, which asks for all retained messages.
   void look_at_retained() {
-    for (std::size_t place = 0; place < kNodes && is_well(); ++place) {
+    const int quiet_rounds = layout_.has_only_founders() ? kQuietRounds : kQuietRounds / 3;
+    for (std::size_t place = 0; place < places_ && is_well(); ++place) {
       SimClient& reader = clients_.emplace_back(ClientPlan{.name = fmt::format("reader-{}", place)},
                                                 ledger_, trace_);
       at_.push_back(place);
-      reader.connect(*nodes_.at(place), 0);
-      bring_to_end();
+      reader.connect(brokers_.node(place), 0);
+      bring_to_end(quiet_rounds);
       reader.subscribe("kept/#");
-      bring_to_end();
+      bring_to_end(quiet_rounds);
       if (is_well()) {  // Otherwise the reader may have no session.
         violate(reader.judge());
       }
@@ -419,7 +433,7 @@ class World {
   }
 
   // Connects all clients and runs until all pending exchanges have finished.
-  void bring_to_end() {
+  void bring_to_end(int quiet_rounds = kQuietRounds) {
     int quiet = 0;
     for (int round = 0; round < kHealingRoundsMax && is_well(); ++round) {
       bool is_busy = false;
@@ -430,13 +444,13 @@ class World {
         }
         is_busy = client.exchange() || !client.online() || !client.idle() || is_busy;
       }
-      for (std::size_t place = 0; place < kNodes; ++place) {
-        nodes_.at(place)->settle();
-        network_.take_from(place, nodes_.at(place)->shards().kit().take_to_peers(), now_);
+      for (std::size_t place = 0; place < places_; ++place) {
+        restart_if_it_exits(place);
+        is_busy = is_busy || !brokers_.listens(place);
       }
-      pass(kHealingRound);
+      brokers_.round();
       quiet = is_busy ? 0 : quiet + 1;
-      if (quiet > kQuietRounds) {
+      if (quiet > quiet_rounds) {
         for (SimClient& client : clients_) {
           client.broker_is_quiet();
         }
@@ -458,20 +472,16 @@ class World {
   node_sim::Ledger ledger_;
   std::deque<SimClient> clients_;
   std::vector<std::size_t> at_;  // The node that each client has connected to.
-  shard_server::ServerLimits limits_;
-  std::uint32_t level_ = 0;
   shard_server::NetworkFaults faults_;
   std::uint64_t goes_away_one_in_ = 1;
   bool has_group_ = false;
   bool has_rules_ = false;
   std::uint64_t pass_milliseconds_max_ = 1;
-  Instant now_ = kBegin;
-  std::array<shard_server::Disk, kNodes> disks_;
-  std::array<std::uint8_t, kNodes> lives_{};
-  std::array<std::shared_ptr<const access::Policy>, kNodes> policies_;  // Null: all is allowed.
-  std::array<std::unique_ptr<FrontWorld>, kNodes> nodes_;  // Destroyed before the disks.
-  shard_server::ServerNetwork network_;
-  GossipWatch gossip_;
+  Layout layout_;
+  Brokers brokers_;
+  shard_server::ServerNetwork& network_ = brokers_.network();
+  const std::size_t places_ = layout_.places();
+  std::optional<Instant> lasts_until_;  // No other fault comes before that.
   std::optional<std::size_t> away_;
   testkit::SeedOutcome outcome_;
 };

@@ -308,7 +308,7 @@ class World {
       shard_server::NodeKit alone(disk, static_cast<std::uint8_t>(128 + below(100)),
                                   cluster_.now());
       alone.settle();
-      violate(alone.problem() + alone.server().failure());
+      violate(alone.problem() + alone.server().shards().failure());
     }
     disk.members = seeds;
     disk.node = own;

@@ -234,7 +234,7 @@ class World final : public Clock {
       }
       clients_.at(one.to.value()).hear(one.answer, node_->server());
     }
-    violate(node_->server().failure());
+    violate(node_->server().shards().failure());
   }
   // Checks MQTT-3.3.2-5 with a minute of tolerance. A message in flight may be resent at any time.
   void check_lifetime(const Delivered& delivered) {

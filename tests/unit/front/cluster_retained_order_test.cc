@@ -163,6 +163,25 @@ TEST_P(ClusterRetainedOrder, a_publisher_that_moves_keeps_its_order) {
   }
 }
 
+TEST_P(ClusterRetainedOrder, a_publish_that_is_resent_before_a_pubrel_keeps_its_order) {
+  for (int topic = 0; topic < 4; ++topic) {
+    const std::string id = "p" + std::to_string(topic);
+    const std::string name = std::to_string(topic);
+    push(cluster_.connect(0, id, persistent_v5()), topic, "A", true);
+    pass_with_delay();
+    TestClient& again = cluster_.node(2).open();
+    again.push_connect(id, persistent_v5());
+    mqtt::Publish resent = make_publish(name, "b", GetParam(), ++last_id_, false);
+    resent.dup = true;
+    again.push(resent);
+    pass_with_delay();
+    mend();
+    for (TestClient* one : subscribers_) {
+      EXPECT_TRUE(take_values(*one)[name].ends_with("b"));
+    }
+  }
+}
+
 TEST_P(ClusterRetainedOrder, a_stream_is_read_without_waiting_for_commits) {
   TestClient& publisher = cluster_.connect(2, "p", persistent_v5());
   for (const std::string value : {"a", "b", "c"}) {

@@ -97,7 +97,7 @@ TEST(CommandCodec, gives_back_an_entry_of_level_three_and_shows_its_payloads_in_
   const Acks acks{
       .others = {{{SessionNumber(5), Epoch(6)}, {AckKind::kAskAgain, mqtt::PacketId(65'535)}}}};
   const Entry entry{
-      .commands = {acks,
+      .commands = {acks, Enrolment{NodeId(7), Enrolment::Step::kForget},
                    PublishSlice{
                        batch, SessionNumber(2), {SessionNumber(3), SessionNumber(300)}, true}},
       .lost_sessions_max = 8};

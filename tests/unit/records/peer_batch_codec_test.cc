@@ -58,6 +58,27 @@ TEST(PeerBatchCodec, refuses_a_piece_that_does_not_fit_its_payload) {
   EXPECT_FALSE(is_read({.size = UINT32_MAX, .piece_bytes = 1}, 0, "a"));
 }
 
+TEST(PeerBatchCodec, refuses_an_outline_that_is_cut_off_or_has_a_wrong_change) {
+  const auto is_read = [](const std::string& changes) {
+    return decode_peer_batch(encode({.outline_pieces = {{.changes = changes}}}), kShards)
+        .has_value();
+  };
+  const auto change = [](OutlineChange::Kind kind, const std::string& text) {
+    std::string changes;
+    append_change(changes, {kind, text});
+    return changes;
+  };
+  for (const std::string& whole : {change(OutlineChange::Kind::kAddRoute, "a/#"),
+                                   change(OutlineChange::Kind::kRetain, one_message())}) {
+    EXPECT_TRUE(is_read(whole + whole));
+    for (std::size_t size = 1; size < whole.size(); ++size) {
+      EXPECT_FALSE(is_read(whole.substr(0, size))) << size;
+    }
+  }
+  EXPECT_FALSE(is_read(change(OutlineChange::Kind::kRemoveRoute, "#/a")));
+  EXPECT_FALSE(is_read(change(OutlineChange::Kind{3}, "a")));
+}
+
 TEST(PeerBatchCodec, gives_back_a_delivery) {
   const auto read = decode_peer_batch(encode(some_peer_batch()), kShards);
   ASSERT_TRUE(read);

@@ -109,6 +109,37 @@ TEST_F(GuestsTest, nothing_of_a_guest_is_passed_on_but_its_reports) {
   EXPECT_EQ(heard.report, report_);
 }
 
+TEST_F(GuestsTest, nothing_of_an_edge_node_reaches_a_replica) {
+  report_.is_edge = true;
+  report_.replicas.clear();
+  send_everything();
+  receive_as(kFirstEdgeNode);
+  EXPECT_EQ(count<ReportFrom>(), 1);
+  EXPECT_EQ(count<BatchFrom>(), 1);
+  EXPECT_EQ(count<FrameFrom>() + count<ProgressFrom>() + count<ChunkFrom>(), 0);
+  std::int64_t refused = 0;
+  for (const MetricSheet::Row& row : metrics_here_.rows()) {
+    refused += row.name.name == "godwit_cluster_edge_sends_refused_total" ? row.metric.read() : 0;
+  }
+  EXPECT_EQ(refused, 3);
+}
+
+TEST_F(GuestsTest, an_edge_node_cannot_report_as_a_storage_node) {
+  send_everything();
+  receive_as(kFirstEdgeNode);
+  EXPECT_EQ(count<ReportFrom>(), 0);
+}
+
+TEST_F(GuestsTest, calls_go_to_edge_nodes_and_come_from_them) {
+  std::string asked;
+  here_.calls().set_handler(
+      [&](const std::string& question, const auto& /*reply*/) { asked = question; });
+  static_cast<peer::Receiver&>(there_).peer_up({.node = kFirstEdgeNode}, peer::kScaleLevel);
+  there_.calls().call(kFirstEdgeNode, "clients", [](const auto& /*answer*/) {});
+  receive_as(kFirstEdgeNode);
+  EXPECT_EQ(asked, "clients");
+}
+
 TEST_F(GuestsTest, a_report_of_another_shape_is_dropped_whoever_sends_it) {
   report_.replicas.pop_back();
   there_.send({.reports = {{NodeId(1), report_}}});

@@ -28,7 +28,7 @@ class RetainedBarriers {
     ++readers_;
     reads_.wait({barrier});
   }
-  [[nodiscard]] bool has_readers() const { return readers_ > 0; }
+  [[nodiscard]] bool has_readers() const { return readers_ > 0 || !held_queries_.empty(); }
   void ask_leaders(Instant now);
   void answered(const records::ReadIndex& index) { reads_.answered(index); }
   void answer_readers();
@@ -45,7 +45,7 @@ class RetainedBarriers {
  private:
   struct Query {
     NodeId node;
-    std::uint64_t number = 0;  // ReadQuery::number.
+    records::ReadQuery asked;
   };
   // Identifies a message in transit from one shard to another.
   struct Promised {
@@ -58,6 +58,17 @@ class RetainedBarriers {
     std::vector<Promised> promised;
   };
 
+  // The query of an edge node, whose reply waits for the shard's outboxes.
+  struct HeldQuery {
+    std::uint64_t number = 0;
+    std::vector<Promised> promised;
+  };
+
+  static void add_promised(const LocalShard& source, bool covers_queues,
+                           std::vector<Promised>& promised);
+  // Removes the messages that have arrived, and returns true if none is left.
+  [[nodiscard]] bool have_arrived(std::vector<Promised>& promised);
+  void reply(NodeId node, ShardId shard, std::uint64_t number);
   [[nodiscard]] std::vector<Promised> promised_by_all(bool covers_queues) const;
   void look_at_outboxes();
 
@@ -68,6 +79,7 @@ class RetainedBarriers {
   Reads reads_;
   std::vector<BehindOutboxes> behind_outboxes_;
   std::map<raft::ReadToken, Query> queries_;
+  std::map<std::pair<NodeId, ShardId>, HeldQuery> held_queries_;
   std::uint64_t last_read_ = 0;
 };
 

@@ -1,0 +1,101 @@
+#include "broker/shard_server/common/witnesses.h"
+
+#include <algorithm>
+
+#include "broker/shard_server/common/mutant.h"
+
+namespace godwit::shard_server {
+
+// --- the witness ---------------------------------------------------------------------------------
+
+records::WitnessReply Witness::answer(NodeId node, const records::WitnessQuery& query,
+                                      Instant now) {
+  constexpr Duration kMemory = std::chrono::minutes(10);
+  if (!askers_.contains(node)) {
+    std::erase_if(askers_, [&](const auto& one) { return now > one.second.asked + kMemory; });
+    askers_[node] = {std::vector(shard_count_, ++last_epoch_), std::vector(shard_count_, started_),
+                     now};
+  }
+  Asker& asker = askers_[node];
+  asker.asked = now;
+  for (const ShardId shard : query.shards) {
+    asker.vouched.at(shard.value()) = now;
+  }
+  return {query.number, asker.epochs};
+}
+
+void Witness::revoke(NodeId leader, const records::Revocation& revocation) {
+  Instant vouched = started_;
+  if (const auto asker = askers_.find(revocation.node); asker != askers_.end()) {
+    asker->second.epochs.at(revocation.shard.value()) = ++last_epoch_;
+    vouched = asker->second.vouched.at(revocation.shard.value());
+  }
+  revoking_[{leader, revocation.shard, revocation.node}] = {revocation.number,
+                                                            vouched + with_margin(kLeaseFreshMax)};
+}
+
+std::vector<std::pair<NodeId, records::Revocation>> Witness::take_done(Instant now) {
+  std::vector<std::pair<NodeId, records::Revocation>> done;
+  std::erase_if(revoking_, [&](const auto& one) {
+    const auto& [leader, shard, node] = one.first;
+    if (now >= one.second.done) {
+      done.emplace_back(leader, records::Revocation{shard, node, one.second.number, true});
+    }
+    return now >= one.second.done;
+  });
+  return done;
+}
+
+void Witness::meet(NodeId leader) {
+  std::erase_if(revoking_, [&](const auto& one) { return std::get<0>(one.first) == leader; });
+}
+
+// --- the node that relies on witnesses -----------------------------------------------------------
+
+records::WitnessQuery Vouches::ask(const std::set<NodeId>& witnesses, std::vector<ShardId> shards,
+                                   Instant now) {
+  std::erase_if(heard_, [&](const auto& one) { return !witnesses.contains(one.first); });
+  if (queries_.size() >= kLeaseRequestsMax) {
+    queries_.pop_front();
+  }
+  queries_.push_back({{++last_query_, std::move(shards)}, now});
+  return queries_.back().sent;
+}
+
+std::span<const ShardId> Vouches::hear(NodeId witness, const records::LaneId& process,
+                                       const records::WitnessReply& reply, Instant now) {
+  const auto query = std::ranges::find_if(
+      queries_, [&](const Query& one) { return one.sent.number == reply.number; });
+  if (query == queries_.end() || reply.epochs.size() != shard_count_) {
+    return {};
+  }
+  Heard& its = heard_[witness];
+  if (its.shards.empty() || its.process != process) {
+    its = {process, std::vector<Vouch>(shard_count_)};
+  }
+  for (std::size_t shard = 0; shard < shard_count_; ++shard) {
+    Vouch& vouch = its.shards[shard];
+    if (vouch.epoch != reply.epochs[shard] &&
+        (vouch.epoch == 0 || !planted(Mutant::kIgnoresRouteEpochs))) {
+      vouch = {reply.epochs[shard], now};
+    }
+  }
+  for (const ShardId shard : query->sent.shards) {
+    its.shards[shard.value()].until = query->at + length_;
+  }
+  return query->sent.shards;
+}
+
+Instant Vouches::until(ShardId shard, std::span<const NodeId> witnesses, Instant leased) const {
+  std::vector<Instant> ends;
+  for (const auto& [witness, its] : heard_) {
+    if (const Vouch& vouch = its.shards[shard.value()];
+        vouch.since < leased && std::ranges::count(witnesses, witness) > 0) {
+      ends.push_back(vouch.until);
+    }
+  }
+  std::sort(ends.begin(), ends.end());
+  return ends.size() < kVouchesMin ? Instant::min() : ends[ends.size() - kVouchesMin];
+}
+
+}  // namespace godwit::shard_server

@@ -1,0 +1,106 @@
+// A KnownShard is what every node has of every shard: a client, and a source of its routes and
+// retained messages. That source is a replica or an outline, and nothing here reaches sessions,
+// queues or outboxes. Code that needs those asks for a LocalShard, which only a replica has.
+//
+// Owned by LocalShards, used on the shard server's thread. Pure.
+#pragma once
+
+#include <deque>
+#include <optional>
+#include <vector>
+
+#include "broker/shard_server/client/shard_client.h"
+#include "broker/shard_server/common/busy_shards.h"
+#include "broker/shard_server/replica/outline.h"
+#include "broker/shard_server/replica/shard_replica.h"
+
+namespace godwit::shard_server {
+
+class KnownShard {
+ public:
+  // Without a replica the shard gets an outline. Its leader then counts the receivers of batches.
+  KnownShard(ShardId shard, ShardReplica* replica, const ServerIdentity& identity,
+             const ServerLimits& limits)
+      : id_(shard),
+        client_(shard, limits,
+                Lane(identity.process,
+                     [replica](std::string_view record) {
+                       return replica != nullptr ? replica->receivers_of(record) : 0;
+                     })),
+        replica_(replica) {
+    if (replica == nullptr) {
+      outline_.emplace(shard, identity.thread_count);
+    }
+  }
+
+  [[nodiscard]] ShardId id() const { return id_; }
+  [[nodiscard]] ShardClient& client() { return client_; }
+  [[nodiscard]] const ShardClient& client() const { return client_; }
+  // Returns null on a node that has a replica.
+  [[nodiscard]] Outline* outline() { return outline_ ? &*outline_ : nullptr; }
+
+  // Returns the last entry whose routes and retained messages the fronts were sent.
+  [[nodiscard]] raft::LogIndex applied() const {
+    return outline_ ? outline_->index() : replica_->applied();
+  }
+  [[nodiscard]] FrontRoutes& front_routes() {
+    return outline_ ? outline_->front_routes() : replica_->front_routes();
+  }
+  [[nodiscard]] raft::LogIndex known_routes() { return front_routes().known(applied()); }
+  [[nodiscard]] records::Epoch last_epoch() const {
+    return outline_ ? outline_->last_epoch() : replica_->shard().last_epoch();
+  }
+  // Returns the nodes that are attached and enrolled as of `applied`.
+  [[nodiscard]] std::vector<NodeId> enrolled() const {
+    return outline_ ? outline_->enrolled() : replica_->shard().lanes().attached_and_enrolled();
+  }
+
+ private:
+  const ShardId id_;
+  ShardClient client_;
+  ShardReplica* replica_;
+  std::optional<Outline> outline_;
+};
+
+// The table of all shards. A shard is busy once it is handed out for a change.
+class KnownShards {
+ public:
+  // Adds the shard with the next number. All arguments outlive the table.
+  KnownShard& add(ShardReplica* replica, const ServerIdentity& identity,
+                  const ServerLimits& limits) {
+    busy_.add();
+    return all_.emplace_back(ShardId(static_cast<std::uint16_t>(all_.size())), replica, identity,
+                             limits);
+  }
+
+  [[nodiscard]] std::size_t size() const { return all_.size(); }
+  [[nodiscard]] KnownShard& at(ShardId shard) {
+    KnownShard& known = all_.at(shard.value());
+    busy_.wake(shard);
+    return known;
+  }
+  [[nodiscard]] const KnownShard& at(ShardId shard) const { return all_.at(shard.value()); }
+  // Returns null if there is no such shard. Use it for every number that another node has sent.
+  [[nodiscard]] KnownShard* find(ShardId shard) {
+    return shard.value() < all_.size() ? &at(shard) : nullptr;
+  }
+
+  template <class Visit>
+  void for_each_busy(Visit visit) {
+    busy_.for_each({}, [&](ShardId shard) { visit(all_[shard.value()]); });
+  }
+  [[nodiscard]] BusyShards& busy() { return busy_; }
+  [[nodiscard]] auto begin() {
+    busy_.wake_due(kNever);
+    return all_.begin();
+  }
+  [[nodiscard]] auto end() { return all_.end(); }
+  [[nodiscard]] auto begin() const { return all_.begin(); }
+  [[nodiscard]] auto end() const { return all_.end(); }
+
+ private:
+  std::deque<KnownShard> all_;
+  BusyShards busy_;
+};
+
+}  // namespace godwit::shard_server

@@ -1,0 +1,107 @@
+#include "broker/shard_server/replica/outline.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/shard_server/common/leases.h"
+
+namespace godwit::shard_server {
+
+bool Outline::hear(NodeId from, const records::LeaderNews& news) {
+  if (news.leads ? news.term <= term_ : leader_ != from) {
+    return false;
+  }
+  term_ = news.leads ? news.term : term_;
+  leader_ = news.leads ? std::optional(from) : std::nullopt;
+  return true;
+}
+
+records::OutlineRequest Outline::request() {
+  part_ = 0;
+  return {shard_, ++request_, index_.value()};
+}
+
+bool Outline::take(const records::OutlinePiece& piece, Instant now, Answers& answers) {
+  if (piece.part == 1) {
+    begin_load(now, answers);
+  } else if (piece.part == 0 ? !is_whole() || piece.from != index_.value() || piece.to < piece.from
+                             : piece.part != part_ + 1) {
+    return false;
+  }
+  part_ = piece.part;
+  records::for_each_change(piece.changes, [&](const records::OutlineChange& change) {
+    if (change.kind == records::OutlineChange::Kind::kRetain) {
+      retain(change.text, piece.time - std::min(piece.time, change.time), now, answers);
+    } else {
+      change_route(change, answers);
+    }
+  });
+  index_ = raft::LogIndex(piece.to);
+  last_epoch_ = piece.last_epoch;
+  enrolled_ = piece.enrolled;
+  if (piece.part > 0 && is_whole()) {
+    end_load(answers);
+  }
+  return true;
+}
+
+// The former routes stay during a load, because a lease may rely on them.
+void Outline::begin_load(Instant now, Answers& answers) {
+  ++generation_;
+  if (is_whole()) {
+    loads_since_ = now;
+  } else if (now >= loads_since_ + kOwnerLease) {
+    // No lease is left, and loads that break off must not add up.
+    answers.tell_every(thread_count_, records::RoutesSwept{shard_, generation_});
+  }
+  index_ = {};
+  loaded_groups_.clear();
+}
+
+void Outline::end_load(Answers& answers) {
+  part_ = 0;
+  FrontCopy surplus{.routes = std::exchange(groups_, std::exchange(loaded_groups_, {}))};
+  for (const auto& [name, members] : groups_) {
+    surplus.routes[name] -= members;
+  }
+  std::erase_if(topics_, [&](const auto& one) {
+    return one.second.generation != generation_ && surplus.retained.insert(one.first).second;
+  });
+  take_back(shard_, surplus, thread_count_, answers);
+  answers.tell_every(thread_count_, records::RoutesSwept{shard_, generation_});
+}
+
+void Outline::change_route(const records::OutlineChange& change, Answers& answers) {
+  RouteTold route{shard_, change.tenant, std::string(change.text),
+                  change.kind == records::OutlineChange::Kind::kAddRoute};
+  if (!mqtt::TopicFilter::from_checked(change.text).is_shared()) {
+    route.generation = generation_;
+  } else if (!is_whole()) {
+    ++loaded_groups_[{route.tenant, route.filter}];
+    return;
+  } else if ((groups_[{route.tenant, route.filter}] += route.add ? 1 : -1) <= 0) {
+    groups_.erase({route.tenant, route.filter});
+  }
+  answers.tell_every(thread_count_, route);
+}
+
+void Outline::retain(std::string_view record, std::chrono::milliseconds age, Instant now,
+                     Answers& answers) {
+  answers.tell(records::home_of(shard_, thread_count_),
+               records::RetainedTold{shard_, std::string(record), age});
+  BigEndianReader reader(as_bytes(record));
+  const records::MessageRecord message = records::take_record(reader).value();
+  FrontCopy::Name name(message.tenant, message.topic.text());
+  if (message.payload.empty()) {
+    topics_.erase(name);
+    return;
+  }
+  topics_[std::move(name)] = {generation_, message.lifetime ? now + *message.lifetime : kNever};
+  // No change reports an expiry, which the fronts find by themselves.
+  if (topics_.size() > 2 * topics_pruned_) {
+    std::erase_if(topics_, [&](const auto& one) { return one.second.expires < now; });
+    topics_pruned_ = topics_.size();
+  }
+}
+
+}  // namespace godwit::shard_server

@@ -1,0 +1,73 @@
+// An Outline is what an edge node has of a shard in place of a replica: who leads it, and its
+// routes and retained messages as of a log index (docs/internals/outlines.md). The fronts hold the
+// routes and messages. This class keeps only what it needs to take them away again.
+//
+// Owned by a KnownShard, used on the shard server's thread. Pure.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "broker/records/peers/outline.h"
+#include "broker/shard_server/replica/front_feed.h"
+#include "broker/shard_server/replica/front_routes.h"
+
+namespace godwit::shard_server {
+
+class Outline {
+ public:
+  Outline(ShardId shard, std::uint16_t thread_count)
+      : shard_(shard), thread_count_(thread_count), front_routes_(thread_count) {}
+
+  // Returns true if the shard has another leadership by this news, or none.
+  [[nodiscard]] bool hear(NodeId from, const records::LeaderNews& news);
+  [[nodiscard]] std::optional<NodeId> leader() const { return leader_; }
+
+  // Returns a new request for the leader. Pieces for earlier requests are of no use from now on.
+  [[nodiscard]] records::OutlineRequest request();
+  [[nodiscard]] bool has_asked_for(const records::OutlinePiece& piece) const {
+    return piece.request == request_;
+  }
+  // Passes a piece on to the fronts. Returns false if it does not continue the outline.
+  [[nodiscard]] bool take(const records::OutlinePiece& piece, Instant now, Answers& answers);
+
+  // Returns 0 while the outline is being loaded.
+  [[nodiscard]] raft::LogIndex index() const { return index_; }
+  [[nodiscard]] bool is_whole() const { return index_ != raft::LogIndex(); }
+  [[nodiscard]] records::Epoch last_epoch() const { return last_epoch_; }
+  [[nodiscard]] const std::vector<NodeId>& enrolled() const { return enrolled_; }
+  [[nodiscard]] FrontRoutes& front_routes() { return front_routes_; }
+
+ private:
+  using Groups = std::map<FrontCopy::Name, std::int64_t>;  // Number of members, by filter.
+  struct Topic {
+    std::uint32_t generation = 0;
+    Instant expires = kNever;
+  };
+
+  void begin_load(Instant now, Answers& answers);
+  void end_load(Answers& answers);
+  void change_route(const records::OutlineChange& change, Answers& answers);
+  void retain(std::string_view record, std::chrono::milliseconds age, Instant now,
+              Answers& answers);
+
+  ShardId shard_;
+  std::uint16_t thread_count_;
+  std::optional<NodeId> leader_;
+  std::uint64_t term_ = 0;
+  std::uint64_t request_ = 0;
+  std::uint64_t part_ = 0;  // The last part of the load that is under way.
+  Instant loads_since_ = Instant::min();
+  std::uint32_t generation_ = 0;
+  raft::LogIndex index_;
+  records::Epoch last_epoch_;
+  std::vector<NodeId> enrolled_;
+  FrontRoutes front_routes_;
+  Groups groups_;         // As the fronts have them.
+  Groups loaded_groups_;  // These replace them at the end of a load.
+  std::map<FrontCopy::Name, Topic> topics_;
+  std::size_t topics_pruned_ = 0;  // Their number when the expired ones were last removed.
+};
+
+}  // namespace godwit::shard_server

@@ -1,0 +1,210 @@
+#include "broker/shard_server/server/routes/outline_exchange.h"
+
+#include "broker/shard_server/common/mutant.h"
+
+namespace godwit::shard_server {
+namespace {
+
+// A turn makes and sends outlines of about so many pieces, which takes some milliseconds.
+constexpr std::size_t kPiecesATurn = 4;
+// A whole outline waits while so much is unread, so that leases and deliveries stay prompt.
+constexpr std::size_t kLoadUnreadBytesMax = 2 * PeerSessions::kUntoldBytesMax;
+// Its parts are this much smaller than other pieces.
+constexpr std::size_t kPartsAPiece = 16;
+
+records::OutlinePiece next_piece(const LocalShard& local, OutlineFeed& feed, std::size_t bytes_max,
+                                 Instant now) {
+  const ShardReplica& replica = *local.replica;
+  records::OutlinePiece piece{.shard = local.id,
+                              .request = feed.request,
+                              .time = replica.clock().at(now),
+                              .last_epoch = replica.shard().last_epoch()};
+  if (feed.parts.empty()) {
+    piece.from = feed.sent.value();
+    piece.to = replica.applied().value();
+    piece.is_awaited = feed.sent < replica.routes_changed_at();
+    local.history.fill(piece, bytes_max);
+    feed.sent = raft::LogIndex(piece.to);
+  } else {
+    piece.part = ++feed.last_part;
+    piece.changes = std::move(feed.parts.front());
+    feed.parts.pop_front();
+    piece.is_awaited = feed.parts.empty();
+    piece.to = feed.parts.empty() ? feed.sent.value() : 0;
+  }
+  if (piece.to == replica.applied().value()) {
+    piece.enrolled = replica.shard().lanes().attached_and_enrolled();
+  }
+  return piece;
+}
+
+}  // namespace
+
+void OutlineExchange::meet(NodeId node) {
+  for (KnownShard& known : needs_.shards.known()) {
+    if (known.outline() != nullptr && known.outline()->leader() == node) {
+      ask(*known.outline());
+    }
+  }
+  for (LocalShard& local : needs_.shards) {
+    if (local.leadership) {
+      local.leadership->feeds().all().erase(node);
+    }
+    announce(local, node);
+  }
+}
+
+void OutlineExchange::hear(NodeId from, const records::PeerBatch& peer_batch) {
+  if (is_edge(from)) {
+    for (const records::OutlineRequest& request : peer_batch.outline_requests) {
+      if (Leadership* leadership = needs_.shards.leadership(request.shard)) {
+        leadership->feeds().all()[from] = {request.number, raft::LogIndex(request.index)};
+      }
+    }
+    return;
+  }
+  if (!needs_.shards.identity().is_edge) {
+    return;
+  }
+  for (const records::OutlinePiece& piece : peer_batch.outline_pieces) {
+    take(needs_.shards.known().at(piece.shard), piece);
+  }
+  for (const records::LeaderNews& news : peer_batch.leaders) {
+    KnownShard& known = needs_.shards.known().at(news.shard);
+    Outline& outline = *known.outline();
+    if (outline.hear(from, news)) {
+      known.client().serve(outline.leader(), needs_.router.to_fronts());
+    }
+    if (outline.leader() == from) {
+      ask(outline);
+      needs_.leases.has_new_leader(news.shard);
+    }
+  }
+}
+
+// --- the leader ----------------------------------------------------------------------------------
+
+void OutlineExchange::announce(const LocalShard& local) {
+  for (const NodeId node : needs_.sessions.partners()) {
+    announce(local, node);
+  }
+}
+
+void OutlineExchange::announce(const LocalShard& local, NodeId to) {
+  if (is_edge(to)) {
+    const raft::RoleChange role = needs_.shards.core(local.id).role();
+    needs_.sessions.to(to).leaders.push_back(
+        {local.id, role.term.value(), local.leadership && role.role == raft::RoleName::kLeader});
+  }
+}
+
+void OutlineExchange::write(Instant now) {
+  made_bytes_ = 0;
+  has_work_ = false;
+  needs_.shards.for_each_busy([&](LocalShard& local) {
+    raft::LogIndex needed = local.replica->applied();
+    if (Leadership* leadership = local.ready_leadership()) {
+      auto& feeds = leadership->feeds().all();
+      std::erase_if(feeds, [&](const auto& one) { return !needs_.sessions.is_open(one.first); });
+      for (auto& [node, its] : feeds) {
+        its.is_behind = !feed(local, node, its, now);
+      }
+      needed = leadership->feeds().needed(needed);
+    }
+    local.history.trim(needs_.shards.limits().outline_history_bytes_max, needed, now);
+  });
+}
+
+bool OutlineExchange::feed(LocalShard& local, NodeId node, OutlineFeed& feed, Instant now) {
+  const raft::LogIndex applied = local.replica->applied();
+  if (feed.sent > applied) {
+    return true;
+  }
+  if (!local.history.continues(feed.sent, applied) && !planted(Mutant::kOutlineSkipsGap)) {
+    feed = {.request = feed.request};
+  }
+  if (feed.sent == raft::LogIndex() && (!has_room(node, true) || !begin_load(local, feed))) {
+    return false;
+  }
+  for (;;) {
+    feed.is_loading = !feed.parts.empty();
+    if (!feed.is_loading && !local.history.has_changes_after(feed.sent) &&
+        feed.sent >=
+            std::min(applied, std::max(feed.promised, local.replica->routes_changed_at()))) {
+      return true;
+    }
+    if (!has_room(node, feed.is_loading)) {
+      return false;
+    }
+    needs_.sessions.to(node).outline_pieces.push_back(
+        next_piece(local, feed, needs_.shards.limits().outline_piece_bytes, now));
+  }
+}
+
+bool OutlineExchange::begin_load(LocalShard& local, OutlineFeed& feed) {
+  const std::size_t piece_bytes = needs_.shards.limits().outline_piece_bytes;
+  if (made_bytes_ >= kPiecesATurn * piece_bytes) {
+    has_work_ = true;
+    return false;
+  }
+  shard::Shard& shard = local.replica->shard();
+  auto parts = whole_outline_of(shard, piece_bytes / kPartsAPiece + 1);
+  if (!parts) {
+    needs_.shards.fail_with(group_of(local.id), parts.error().text);
+    return false;
+  }
+  constexpr std::size_t kSessionCost = 16;  // A session without routes is visited too.
+  made_bytes_ += kSessionCost * shard.sessions().size();
+  for (const std::string& part : *parts) {
+    made_bytes_ += part.size();
+  }
+  feed.parts = *std::move(parts);
+  feed.sent = local.replica->applied();
+  needs_.probe.outline_sent();
+  return true;
+}
+
+bool OutlineExchange::has_room(NodeId node, bool for_load) {
+  const auto& drafted = needs_.sessions.to(node).outline_pieces;
+  std::size_t bytes = 0;
+  for (const records::OutlinePiece& piece : drafted) {
+    bytes += piece.changes.size() * (for_load && piece.part > 0 ? kPartsAPiece : 1);
+  }
+  return bytes < kPiecesATurn * needs_.shards.limits().outline_piece_bytes &&
+         drafted.size() < kPiecesATurn * needs_.shards.size() &&
+         (!for_load || needs_.sessions.unread_bytes(node) < kLoadUnreadBytesMax);
+}
+
+// --- the edge node -------------------------------------------------------------------------------
+
+void OutlineExchange::ask(Outline& outline) {
+  if (const auto leader = outline.leader()) {
+    needs_.sessions.to(*leader).outline_requests.push_back(outline.request());
+  }
+}
+
+void OutlineExchange::take(KnownShard& known, const records::OutlinePiece& piece) {
+  Outline& outline = *known.outline();
+  if (!outline.has_asked_for(piece)) {
+    return;
+  }
+  if (piece.part == 1 && outline.is_whole()) {
+    needs_.probe.outline_lost();
+  }
+  Answers& answers = needs_.router.to_fronts();
+  if (!outline.take(piece, needs_.shards.now(), answers)) {
+    ask(outline);
+    return;
+  }
+  if (piece.part > 0 && outline.is_whole()) {
+    needs_.probe.outline_loaded();
+  }
+  if (piece.is_awaited && !planted(Mutant::kOutlineWithoutBarrier)) {
+    outline.front_routes().told(outline.index());
+    answers.tell_every(needs_.shards.identity().thread_count,
+                       records::RoutesTold{{}, known.id(), piece.to});
+  }
+  needs_.leases.held().knows(known.id(), outline.index());
+}
+
+}  // namespace godwit::shard_server

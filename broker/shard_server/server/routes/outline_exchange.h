@@ -1,0 +1,57 @@
+// The OutlineExchange keeps the outlines of edge nodes current (docs/internals/outlines.md). On a
+// storage node it sends those of the shards led here, and on an edge node it receives them.
+//
+//   leader ── news: I lead ──► edge node ── request: I have entry 52 ──► leader ── pieces ──► …
+//
+// Owned by the shard server, used on its thread. Pure.
+#pragma once
+
+#include "broker/shard_server/server/lease_exchange.h"
+
+namespace godwit::shard_server {
+
+class OutlineExchange {
+ public:
+  struct Needs {
+    LocalShards& shards;
+    PeerSessions& sessions;
+    AnswerRouter& router;
+    LeaseExchange& leases;
+    Probe& probe;
+  };
+  explicit OutlineExchange(const Needs& needs) : needs_(needs) {}
+
+  // Begins anew with a node, because a new peer session has opened.
+  void meet(NodeId node);
+  void hear(NodeId from, const records::PeerBatch& peer_batch);
+
+  // Tells the edge nodes that this node has begun or ceased to lead the shard.
+  void announce(const LocalShard& local);
+  // Keeps the changes of the entry that a replica has just applied.
+  void applied(LocalShard& local, Instant now) const {
+    if (needs_.sessions.has_edge_nodes()) {
+      local.history.add(*local.replica, now);
+    }
+  }
+  // Adds the pieces that are due to the peer batches. Call it in each turn.
+  void write(Instant now);
+  // Returns true if the last turn has put off a whole outline for which there was room.
+  [[nodiscard]] bool has_work() const { return has_work_; }
+
+ private:
+  void announce(const LocalShard& local, NodeId to);
+  // Returns false if something is left to send.
+  bool feed(LocalShard& local, NodeId node, OutlineFeed& feed, Instant now);
+  // Returns false if the outline has to wait for a later turn.
+  bool begin_load(LocalShard& local, OutlineFeed& feed);
+  [[nodiscard]] bool has_room(NodeId node, bool for_load);
+
+  void ask(Outline& outline);
+  void take(KnownShard& known, const records::OutlinePiece& piece);
+
+  Needs needs_;
+  std::size_t made_bytes_ = 0;  // The cost of the whole outlines of this turn.
+  bool has_work_ = false;
+};
+
+}  // namespace godwit::shard_server

@@ -1,0 +1,168 @@
+#include "broker/shard_server/server/routes/retained_barriers.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "broker/records/message_record.h"
+#include "broker/shard_server/common/mutant.h"
+
+namespace godwit::shard_server {
+
+// --- the readers of this process -----------------------------------------------------------------
+
+void RetainedBarriers::ask_leaders(Instant now) {
+  if (now < reads_.next_deadline()) {
+    return;
+  }
+  std::vector<ShardId> all;
+  all.reserve(shards_.size());
+  for (const KnownShard& known : shards_.known()) {
+    all.push_back(known.id());
+  }
+  const std::vector<ShardId> asked = reads_.to_ask(all, now);
+  const auto behind =
+      shards_.identity().is_edge ? reads_.behind() : records::ReadQuery::Behind::kNothing;
+  for (const ShardId shard : asked) {
+    if (planted(Mutant::kReadsUnconfirmed)) {
+      reads_.answered({shard, reads_.number(), 0});
+    } else if (const auto leader = shards_.leader_of(shard)) {
+      if (peer_sessions_.is_open(*leader)) {
+        peer_sessions_.to(*leader).read_queries.push_back({shard, reads_.number(), behind});
+      }
+    } else {
+      read_index({shard, reads_.number()}, shards_.identity().node);
+    }
+  }
+}
+
+void RetainedBarriers::answer_readers() {
+  look_at_outboxes();
+  const auto applied = [this](ShardId shard) { return shards_.known().at(shard).applied(); };
+  const std::vector<Reads::Reader> readers = reads_.take_done(applied);
+  const bool has_new = std::ranges::any_of(readers, [](const auto& one) { return !one.is_second; });
+  const std::vector<Promised> retained = has_new ? promised_by_all(false) : std::vector<Promised>();
+  for (const Reads::Reader& reader : readers) {
+    if (reader.is_second) {
+      router_.to_fronts().tell(reader.barrier.from, Done{reader.barrier.token});
+      --readers_;
+      continue;
+    }
+    const auto& of = reader.barrier.of;
+    BehindOutboxes behind{{reader.barrier, true}, {}};
+    if (reader.barrier.covers_queues) {
+      behind.promised = promised_by_all(true);
+    } else {
+      std::ranges::copy_if(retained, std::back_inserter(behind.promised),
+                           [&](const Promised& one) { return !of || *of == one.to; });
+    }
+    if (behind.promised.empty() || planted(Mutant::kReadsBeforeOutboxes)) {
+      reads_.wait(behind.reader);
+    } else {
+      behind_outboxes_.push_back(std::move(behind));
+    }
+  }
+}
+
+// Adds the last message that matters in each lane to another shard; earlier ones arrive first.
+void RetainedBarriers::add_promised(const LocalShard& source, bool covers_queues,
+                                    std::vector<Promised>& promised) {
+  const auto& outboxes = source.replica->shard().outboxes();
+  if (outboxes.bytes() == 0) {
+    return;
+  }
+  outboxes.for_each([&](const records::Destination& destination, records::LaneSequence sequence,
+                        const records::OutboxRow& row) {
+    const auto* to = std::get_if<ShardId>(&destination);
+    if (to == nullptr || !(covers_queues || records::is_to_retain(row.message))) {
+      return;
+    }
+    if (promised.empty() || promised.back().from != source.id || promised.back().to != *to) {
+      promised.push_back({source.id, *to, {}});
+    }
+    promised.back().sequence = sequence;
+  });
+}
+
+// For the shards without a replica here, their leaders have waited already.
+std::vector<RetainedBarriers::Promised> RetainedBarriers::promised_by_all(
+    bool covers_queues) const {
+  std::vector<Promised> promised;
+  for (const LocalShard& source : shards_) {
+    add_promised(source, covers_queues, promised);
+  }
+  return promised;
+}
+
+bool RetainedBarriers::have_arrived(std::vector<Promised>& promised) {
+  std::erase_if(promised, [&](const Promised& what) {
+    // The outboxes of a replica that is being renewed say nothing about what has arrived.
+    const LocalShard& source = shards_.at(what.from);
+    return !source.kept &&
+           source.replica->shard().outboxes().find(what.to, what.sequence) == nullptr;
+  });
+  return promised.empty();
+}
+
+void RetainedBarriers::look_at_outboxes() {
+  std::erase_if(behind_outboxes_, [&](BehindOutboxes& one) {
+    if (have_arrived(one.promised)) {
+      reads_.wait(one.reader);
+    }
+    return one.promised.empty();
+  });
+  for (auto next = held_queries_.begin(); next != held_queries_.end();) {
+    const auto [node, shard] = next->first;
+    const bool is_done = have_arrived(next->second.promised);
+    if (is_done) {
+      reply(node, shard, next->second.number);
+    }
+    next = is_done || !peer_sessions_.is_open(node) ? held_queries_.erase(next) : std::next(next);
+  }
+}
+
+// --- queries to the leaders here -----------------------------------------------------------------
+
+void RetainedBarriers::read_index(const records::ReadQuery& query, NodeId asker) {
+  if (const auto held = held_queries_.find({asker, query.shard});
+      held != held_queries_.end() && held->second.number == query.number) {
+    return;  // The query is repeated while it waits.
+  }
+  const raft::ReadToken token(++last_read_);
+  if (shards_.find(query.shard) != nullptr && shards_.driver().read(group_of(query.shard), token)) {
+    queries_.emplace(token, Query{asker, query});
+  }
+}
+
+void RetainedBarriers::read_ready(ShardId shard, raft::ReadToken token) {
+  const auto query = queries_.extract(token);
+  if (query.empty()) {
+    return;
+  }
+  using Behind = records::ReadQuery::Behind;
+  const auto& [node, asked] = query.mapped();
+  HeldQuery held{asked.number, {}};
+  if (asked.behind != Behind::kNothing && !planted(Mutant::kEdgeReadsBeforeOutboxes)) {
+    add_promised(shards_.at(shard), asked.behind == Behind::kAll, held.promised);
+  }
+  if (held.promised.empty()) {
+    reply(node, shard, asked.number);
+  } else {
+    held_queries_[{node, shard}] = std::move(held);
+  }
+}
+
+void RetainedBarriers::reply(NodeId node, ShardId shard, std::uint64_t number) {
+  LocalShard& local = shards_.at(shard);
+  const records::ReadIndex index{shard, number, local.replica->applied().value()};
+  if (node == shards_.identity().node) {
+    reads_.answered(index);
+    return;
+  }
+  peer_sessions_.to(node).read_indexes.push_back(index);
+  if (local.leadership) {
+    local.leadership->feeds().promise(node, local.replica->applied());
+  }
+}
+
+}  // namespace godwit::shard_server

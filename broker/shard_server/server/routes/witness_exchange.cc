@@ -1,0 +1,238 @@
+#include "broker/shard_server/server/routes/witness_exchange.h"
+
+#include <algorithm>
+
+namespace godwit::shard_server {
+namespace {
+
+constexpr Duration kWitnessLookInterval = std::chrono::milliseconds(100);
+// A revocation begins so long after a node's last lease on routes. If the node is dead, it is done
+// before that lease ends.
+constexpr Duration kRevokesAfter = std::chrono::seconds(2);
+
+}  // namespace
+
+// The numbers begin with a part of the process's id, so no reply to an earlier process fits.
+WitnessExchange::WitnessExchange(const Needs& needs)
+    : needs_(needs),
+      witness_(needs.shards.identity().shard_count, needs.shards.identity().started),
+      vouches_(needs.shards.identity().shard_count, needs.held.fresh_length(),
+               BigEndianReader(needs.shards.identity().process.bytes).number(7)),
+      last_revocation_(BigEndianReader(needs.shards.identity().process.bytes).number(7)) {}
+
+void WitnessExchange::meet(NodeId node) {
+  witness_.meet(node);
+  for (LocalShard& local : needs_.shards) {
+    if (local.leadership) {
+      for (auto& [of, revoking] : local.leadership->granted_leases().revoking()) {
+        revoking.asked.erase(node);
+      }
+    }
+  }
+}
+
+void WitnessExchange::hear(NodeId from, const records::PeerBatch& peer_batch) {
+  if (peer_batch.witness_query.number != 0) {
+    needs_.sessions.to(from).witness_reply =
+        witness_.answer(from, peer_batch.witness_query, needs_.shards.now());
+  }
+  if (is_edge(from)) {
+    return;
+  }
+  if (peer_batch.witness_reply.number != 0) {
+    hear(from, peer_batch.from, peer_batch.witness_reply);
+  }
+  for (const records::Revocation& revocation : peer_batch.revocations) {
+    hear(from, revocation);
+  }
+  if (!peer_batch.revocations.empty()) {
+    report_done(needs_.shards.now());
+  }
+}
+
+void WitnessExchange::look(Instant now) {
+  if (now < next_look_) {
+    return;
+  }
+  next_look_ = now + kWitnessLookInterval;
+  const bool is_round =
+      now >= next_query_ && needs_.shards.identity().level >= membership::kScaleLevel;
+  if (is_round) {
+    next_query_ = now + needs_.held.interval();
+    ask(now);
+  }
+  std::erase_if(partings_, [&](const auto& one) {
+    const auto [shard, node] = one.first;
+    const shard::Lanes& lanes = needs_.shards.replica(shard).shard().lanes();
+    return one.second.term != needs_.shards.core(shard).role().term || lanes.is_attached(node) ||
+           !lanes.enrolled().contains(node);
+  });
+  for (LocalShard& local : needs_.shards) {
+    // A leader that is losing its majority must not take the witnesses from those who remain.
+    if (local.ready_leadership() == nullptr ||
+        needs_.shards.core(local.id).lease_until().value_or(now) <= now) {
+      continue;
+    }
+    revoke_silent(local, now);
+    if (is_round) {
+      review_enrolments(local, now);
+    }
+  }
+  report_done(now);
+}
+
+// --- this node's routes --------------------------------------------------------------------------
+
+std::vector<NodeId> WitnessExchange::enrolled_with(ShardId shard) {
+  std::vector<NodeId> enrolled = needs_.shards.known().at(shard).enrolled();
+  // A replica that is being renewed is behind what this node has confirmed.
+  if (const LocalShard* local = needs_.shards.find(shard);
+      (local != nullptr && local->kept) ||
+      std::ranges::count(enrolled, needs_.shards.identity().node) == 0) {
+    enrolled.clear();
+  }
+  return enrolled;
+}
+
+// A vouch delays a revocation, so it is asked for only after a renewal has failed to come.
+void WitnessExchange::ask(Instant now) {
+  std::set<NodeId> witnesses;
+  std::vector<ShardId> silent;
+  for (const KnownShard& known : needs_.shards.known()) {
+    const std::vector<NodeId> enrolled = enrolled_with(known.id());
+    std::ranges::remove_copy_if(enrolled, std::inserter(witnesses, witnesses.end()), is_edge);
+    if (const Instant leased = needs_.held.has_all_until(known.id());
+        !enrolled.empty() && leased != Instant::min() &&
+        now > leased + 5 * needs_.held.interval() / 2) {
+      silent.push_back(known.id());
+    }
+  }
+  const records::WitnessQuery query = vouches_.ask(witnesses, std::move(silent), now);
+  const ServerIdentity& self = needs_.shards.identity();
+  for (const NodeId node : witnesses) {
+    if (node == self.node) {
+      hear(node, self.process, witness_.answer(node, query, now));
+    } else {
+      needs_.sessions.to(node).witness_query = query;
+    }
+  }
+}
+
+void WitnessExchange::hear(NodeId from, const records::LaneId& process,
+                           const records::WitnessReply& reply) {
+  for (const ShardId shard : vouches_.hear(from, process, reply, needs_.shards.now())) {
+    needs_.held.vouched(
+        shard, vouches_.until(shard, enrolled_with(shard), needs_.held.has_all_until(shard)));
+  }
+}
+
+// --- revocations ---------------------------------------------------------------------------------
+
+void WitnessExchange::hear(NodeId from, const records::Revocation& revocation) {
+  if (!revocation.is_done) {
+    witness_.revoke(from, revocation);
+  } else if (Leadership* leadership = needs_.shards.leadership(revocation.shard)) {
+    auto& all = leadership->granted_leases().revoking();
+    if (const auto its = all.find(revocation.node);
+        its != all.end() && its->second.number == revocation.number) {
+      its->second.done.insert(from);
+    }
+  }
+}
+
+void WitnessExchange::report_done(Instant now) {
+  for (const auto& [leader, revocation] : witness_.take_done(now)) {
+    if (leader == needs_.shards.identity().node) {
+      hear(leader, revocation);
+    } else {
+      needs_.sessions.to(leader).revocations.push_back(revocation);
+    }
+  }
+}
+
+void WitnessExchange::revoke(LocalShard& local, NodeId node) {
+  GrantedLeases::Revoking& revoking = local.leadership->granted_leases().revoking()[node];
+  if (revoking.number == 0) {
+    revoking.number = ++last_revocation_;
+  }
+  for (const NodeId witness : local.replica->shard().lanes().enrolled()) {
+    if (needs_.members.is_shut_out(witness)) {
+      revoking.done.insert(witness);  // No member listens to it any more.
+    }
+    if (is_edge(witness) || revoking.done.contains(witness) ||
+        !revoking.asked.insert(witness).second) {
+      continue;
+    }
+    const records::Revocation revocation{local.id, node, revoking.number};
+    if (witness == needs_.shards.identity().node) {
+      hear(witness, revocation);
+    } else {
+      needs_.sessions.to(witness).revocations.push_back(revocation);
+    }
+  }
+}
+
+void WitnessExchange::revoke_silent(LocalShard& local, Instant now) {
+  Leadership& leadership = *local.leadership;
+  for (const NodeId node : local.replica->shard().lanes().enrolled()) {
+    if (node == needs_.shards.identity().node) {
+      continue;
+    }
+    const bool is_late = now >= leadership.granted_leases().routes_granted_at(node) + kRevokesAfter;
+    if (!leadership.is_attached(node) || (is_late && leadership.replies().waits_for(node, now))) {
+      revoke(local, node);
+    }
+  }
+}
+
+// --- enrolments ----------------------------------------------------------------------------------
+
+void WitnessExchange::review_enrolments(LocalShard& local, Instant now) {
+  using Step = records::Enrolment::Step;
+  Leadership& leadership = *local.leadership;
+  const shard::Lanes& lanes = local.replica->shard().lanes();
+  const auto stores = [](const auto& one) { return !is_edge(one.second.node); };
+  const bool enrols =
+      std::cmp_greater(std::ranges::count_if(lanes.attachments(), stores), kVouchesMin);
+  for (const NodeId node : lanes.nodes()) {
+    const bool is_enrolled = lanes.enrolled().contains(node);
+    if (lanes.is_attached(node)) {
+      if (enrols && !is_enrolled && (!is_edge(node) || leadership.feeds().follows(node))) {
+        leadership.propose(records::Enrolment{node, Step::kEnrol});
+      }
+    } else if (is_enrolled) {
+      if (may_release(local, node, now)) {
+        leadership.propose(records::Enrolment{node, Step::kRelease});
+      }
+    } else if (is_edge(node) && needs_.members.is_former(node)) {
+      leadership.propose(records::Enrolment{node, Step::kForget});
+      leadership.granted_leases().forget(node);
+      leadership.processes().leave(node);
+    }
+  }
+}
+
+// A node counts only on attached witnesses. So a witness is of no use once every node knows the end
+// of its attachment, or is revoked, and its last vouches have expired.
+bool WitnessExchange::may_release(LocalShard& local, NodeId node, Instant now) {
+  const GrantedLeases& granted = local.leadership->granted_leases();
+  const std::set<NodeId>& enrolled = local.replica->shard().lanes().enrolled();
+  if (!granted.is_revoked(node, enrolled)) {
+    return false;
+  }
+  if (is_edge(node)) {
+    return true;
+  }
+  const Parting begun{needs_.shards.core(local.id).role().term, local.replica->applied()};
+  Parting& parting = partings_.try_emplace({local.id, node}, begun).first->second;
+  const auto counts_on_it = [&](NodeId other) {
+    return other != needs_.shards.identity().node &&
+           granted.may_rely_on_less(other, parting.index, enrolled);
+  };
+  if (parting.ends == kNever && std::ranges::none_of(enrolled, counts_on_it)) {
+    parting.ends = now + with_margin(kLeaseFreshMax);
+  }
+  return now >= parting.ends;
+}
+
+}  // namespace godwit::shard_server

@@ -1,0 +1,42 @@
+// Says which nodes a seed of the cluster simulator has, and with which limits they run.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+
+#include "tests/sim/chance.h"
+#include "tests/testkit/node_kit.h"
+#include "tests/testkit/server_network.h"
+
+namespace godwit::cluster_sim {
+
+struct Layout {
+  std::size_t storage_nodes = shard_server::kNodes;
+  std::size_t edges = 0;  // They have the last places.
+  std::uint32_t level = membership::kScaleLevel;
+  shard_server::ServerLimits limits;
+
+  [[nodiscard]] std::size_t places() const { return storage_nodes + edges; }
+  [[nodiscard]] bool has_only_founders() const { return places() == shard_server::kNodes; }
+  [[nodiscard]] bool has_five() const { return storage_nodes == membership::kNodesMax; }
+};
+
+inline Layout layout_of(std::uint64_t seed) {
+  Layout layout{.limits = shard_server::limits_of_seed(seed)};
+  sim::Chance chance(~seed);
+  if (const std::uint64_t kind = seed % 13; kind == 2 || kind == 9) {
+    layout.edges = 1 + chance.below(2);
+  } else if (kind == 10) {
+    layout.storage_nodes = membership::kNodesMax;
+    layout.edges = chance.below(2);
+  } else {
+    layout.level = shard_server::level_of_seed(seed);
+  }
+  if (layout.edges > 0 && chance.one_in(2)) {
+    layout.limits.outline_history_bytes_max = 1 + chance.below(1'000);
+    layout.limits.outline_piece_bytes = 1 + chance.below(200);
+  }
+  return layout;
+}
+
+}  // namespace godwit::cluster_sim

@@ -1,0 +1,150 @@
+// Among five storage nodes, a shard without a majority stops only what needs it (P-1).
+
+#include "tests/sim/scenarios/scenario.h"
+
+namespace godwit::testkit {
+namespace {
+
+class Outage : public Scenario {
+ protected:
+  static constexpr std::size_t kEdgePlace = 5;
+
+  void SetUp() override {
+    for (const std::size_t place : {3U, 4U}) {
+      cluster_.start(place);
+      cluster_.await_ready(place);
+    }
+    cluster_.start_edge(kEdgePlace);
+    pass(12);
+    for (one_ = 0; one_ < 5; ++one_) {
+      for (other_ = 0; other_ < one_; ++other_) {
+        if (votes(one_, 0) && votes(other_, 0) && !(votes(one_, 1) && votes(other_, 1))) {
+          while (votes(third_, 0)) {
+            ++third_;
+          }
+          return;
+        }
+      }
+    }
+    FAIL() << "shards 0 and 1 have the same voters";
+  }
+  [[nodiscard]] bool votes(std::size_t place, std::uint16_t shard) {
+    return membership::votes_on(server(0).shards().core(ShardId(shard)).configuration(),
+                                shard_server::node_at(place));
+  }
+  void kill_two() {
+    cluster_.kill(one_);
+    cluster_.kill(other_);
+  }
+
+  // These two are a majority of shard 0, and not of shard 1. The third has no vote in shard 0.
+  std::size_t one_ = 0;
+  std::size_t other_ = 0;
+  std::size_t third_ = 0;
+};
+
+TEST_F(Outage, two_dead_nodes_stop_only_the_publishes_for_their_shards) {
+  subscriber(third_, 0, "lost");
+  TestClient& reader = subscriber(third_, 1, "live");
+  const std::vector publishers{&client(third_, 1), &client(kEdgePlace, 1)};
+  kill_two();
+  pass(2);
+  for (int round = 0; round < 8; ++round) {
+    for (TestClient* one : publishers) {
+      publish(*one, "live");
+      ASSERT_TRUE(is_accepted(*one)) << round;
+    }
+    EXPECT_TRUE(server(third_).is_ready() && server(kEdgePlace).is_ready());
+    pass(1);
+  }
+  EXPECT_EQ(received(reader).size(), 16U);
+  subscriber(kEdgePlace, 1, "new");
+  for (TestClient* one : publishers) {
+    publish(*one, "lost");
+    EXPECT_EQ(one->find<mqtt::PublishAck>().reason_code, mqtt::ReasonCode::kQuotaExceeded);
+  }
+  cluster_.start(one_);
+  pass(6);
+  publish(*publishers.back(), "lost");
+  EXPECT_TRUE(is_accepted(*publishers.back()));
+}
+
+TEST_F(Outage, publishes_on_their_way_to_a_lost_shard_end_unanswered_and_hold_up_nobody) {
+  const std::string topic = name_in(1);
+  subscriber(third_, 0, topic);
+  const std::vector publishers{&client(third_, 1), &client(third_, 1), &client(third_, 1)};
+  const std::string mover = name_in(1);
+  cluster_.connect(third_, mover, persistent_v5());
+  kill_two();
+  publish(*publishers[0], topic);
+  publish(*publishers[1], topic, "x", true);
+  publish(*publishers[2], name_in(0), "x", true);
+  pass(10);
+  for (TestClient* one : publishers) {
+    EXPECT_EQ(one->expect<mqtt::Disconnect>().reason_code, mqtt::ReasonCode::kServerBusy);
+  }
+  cluster_.subscribe(cluster_.connect(kEdgePlace, mover, persistent_v5()), "new",
+                     mqtt::Qos::kAtLeastOnce);
+}
+
+TEST_F(Outage, a_plain_message_does_not_overtake_a_retained_one_that_waits_for_a_lost_shard) {
+  const std::string topic = name_in(0);
+  TestClient& reader = subscriber(third_, 1, topic);
+  TestClient& publisher = client(third_, 1);
+  kill_two();
+  pass(2);
+  cluster_.send(publisher, make_publish(topic, "1", mqtt::Qos::kExactlyOnce, 1, true));
+  cluster_.send(publisher, make_publish(topic, "2", mqtt::Qos::kExactlyOnce, 2));
+  pass(7);
+  cluster_.start(one_);
+  pass(6);
+  EXPECT_EQ(received(reader), (Texts{"1", "2"}));
+}
+
+TEST_F(Outage, two_nodes_apart_send_no_suback_while_the_others_serve_without_them) {
+  TestClient& publisher = client(third_, 1);
+  cluster_.split(one_, other_);
+  pass(8);
+  TestClient& reader = client(one_, 0);
+  push_subscribe(reader, "a");
+  pass(6);
+  publish(publisher, "a");
+  EXPECT_TRUE(is_accepted(publisher));
+  EXPECT_FALSE(reader.has_packets());
+  cluster_.mend();
+  pass(6);
+  EXPECT_TRUE(reader.has_packets());
+}
+
+TEST_F(Outage, a_node_that_a_suback_has_passed_over_no_longer_relies_on_witnesses) {
+  ASSERT_NE(leader_of(0), leader_of(1));
+  TestClient& reader = client(third_, 0);
+  TestClient& publisher = client(kEdgePlace, 1);
+  cluster_.hold(kEdgePlace, leader_of(0));
+  push_subscribe(reader, "a");
+  for (int step = 0; step < 1'200 && !reader.has_packets(); ++step) {
+    cluster_.pass(std::chrono::milliseconds(5));
+  }
+  reader.expect<mqtt::Suback>();
+  publish(publisher, "a");
+  cluster_.mend();
+  pass(3);
+  EXPECT_TRUE(is_accepted(publisher));
+  EXPECT_EQ(received(reader), Texts{"x"});
+}
+
+TEST_F(Outage, dead_witnesses_are_released_and_enrolled_again_when_they_return) {
+  const auto enrolled = [&] {
+    return server(third_).shards().replica(ShardId(1)).shard().lanes().enrolled().size();
+  };
+  EXPECT_EQ(enrolled(), 6U);
+  kill_two();
+  pass(10);
+  EXPECT_EQ(enrolled(), 4U);
+  cluster_.start(one_);
+  pass(4);
+  EXPECT_EQ(enrolled(), 5U);
+}
+
+}  // namespace
+}  // namespace godwit::testkit
