@@ -11,7 +11,8 @@ GODWIT_FIELDS(ClusterWait, reason, address, detail);
 GODWIT_FIELDS(ClusterOutage, shards, absent, needed);
 GODWIT_FIELDS(MemberFacts, node, address, id, disk, state, reaches, clients, shards_led, zone,
               moves_clients, replicas);
-GODWIT_FIELDS(ClusterFacts, nodes, version, level, rebalancing, waits_for, outage, available_level);
+GODWIT_FIELDS(ClusterFacts, nodes, version, level, rebalancing, waits_for, outage, available_level,
+              role, edge_nodes);
 GODWIT_FIELDS(LevelRaised, level, raised, message);
 
 }  // namespace godwit::admin

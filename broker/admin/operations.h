@@ -64,7 +64,7 @@ struct ClusterOutage {
 };
 
 struct ClusterFacts {
-  std::vector<MemberFacts> nodes;  // Empty for a standalone node.
+  std::vector<MemberFacts> nodes;  // The storage nodes; empty for a standalone node.
   std::uint64_t version = 0;       // Rises with each change of the members or their replicas.
   std::uint32_t level = 0;         // The feature level; 0 if the node is no member of a cluster.
   bool rebalancing = false;
@@ -72,6 +72,9 @@ struct ClusterFacts {
   std::optional<ClusterOutage> outage = {};
   // `godwit cluster raise-level` would reach this level now, also on a standalone node.
   std::optional<std::uint32_t> available_level = {};
+  std::string role = "storage";  // That of the local node: "storage" or "edge".
+  // Their positions follow those of `nodes`, and they have no disk and no replicas.
+  std::vector<MemberFacts> edge_nodes = {};
 };
 
 inline constexpr const char* kNothingToRaise =

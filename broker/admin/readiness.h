@@ -12,6 +12,7 @@ enum class Readiness : std::uint8_t {
   kStarting,
   kOtherNodes,   // This node has begun with an empty directory, and is no member yet.
   kCopying,      // Some replica of this node is missing or new.
+  kOutlines,     // This edge node has started, and still loads what it needs of the shards.
   kLeaders,      // Some shard has no leader that this node follows.
   kOldCopy,      // Like kLeaders, and the store lacks entries that this node had acknowledged.
   kFormerNode,   // This node has started while one that is no member any more still owns sessions.
@@ -30,6 +31,8 @@ inline constexpr std::array kNotReady{
     NotReady{Readiness::kStarting, "starting", "starting"},
     NotReady{Readiness::kOtherNodes, "other_nodes", "waiting for other nodes"},
     NotReady{Readiness::kCopying, "copying", "copying replicas from the other nodes"},
+    NotReady{Readiness::kOutlines, "outlines",
+             "loading routes, retained messages, users and rules"},
     NotReady{Readiness::kLeaders, "leaders", "waiting for leaders of shards"},
     NotReady{Readiness::kOldCopy, "old_copy",
              "waiting for leaders of shards, and the store is an old copy"},

@@ -44,6 +44,7 @@ ClusterPlan plan_of(const ClusterConfig& config) {
   ClusterPlan plan{.members = members_of(config)};
   if (!plan.members.empty()) {
     plan.self = config.self;
+    plan.is_edge = config.is_edge();
     plan.zone = config.zone;
     plan.patience = std::chrono::seconds(config.replace_after_seconds);
     plan.cluster = storage::rocks::id_from_text(config.id).value();

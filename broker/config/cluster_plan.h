@@ -28,6 +28,7 @@ struct ClusterPlan {
   std::optional<storage::rocks::Id> cluster;  // Unset if this node runs alone.
   std::string zone;
   Duration patience = std::chrono::minutes(1);  // See membership::Self.
+  bool is_edge = false;
 
   [[nodiscard]] bool is_alone() const { return !cluster.has_value(); }
 };

@@ -127,6 +127,9 @@ struct StorageConfig {
   std::uint64_t space_reserve_bytes_max = std::uint64_t{2} << 30U;
 };
 
+// An edge node serves clients, and has neither a disk nor replicas.
+enum class NodeRole : std::uint8_t { kStorage, kEdge };
+
 // The nodes that replicate the shards; see config/cluster_plan.h.
 struct ClusterConfig {
   std::string members;  // Separated by blanks. Empty: this node runs alone.
@@ -143,6 +146,9 @@ struct ClusterConfig {
   std::string client_address;
   std::uint32_t rebalance_per_second = 50;
   bool rebalance_on_start = false;
+  NodeRole role = NodeRole::kStorage;
+
+  [[nodiscard]] bool is_edge() const { return role == NodeRole::kEdge; }
 };
 
 // These are the limits of the process. The limits of a session and of a packet are in `session`.
@@ -204,6 +210,8 @@ struct Config {
   ClusterConfig cluster;
   LimitsConfig limits;
   std::vector<front::QueueRule> queues;
+
+  [[nodiscard]] bool has_disk() const { return storage.enabled && !cluster.is_edge(); }
 };
 
 }  // namespace godwit::config

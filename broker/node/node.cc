@@ -14,6 +14,7 @@
 #include "broker/config/sources/sizing.h"
 #include "broker/gateway/http/door.h"
 #include "broker/node/process/listen_problem.h"
+#include "broker/node/store/edge_store.h"
 #include "broker/node/store/node_store.h"
 #include "broker/node/store/volatile_store.h"
 #include "storage/rocksdb/engine/rocks_store.h"
@@ -76,7 +77,7 @@ net::IoThreadSettings thread_settings(const config::Config& config) {
                                           config.profile == config::Profile::kDevelopment})}},
                        crypto::make_hash_key()};
   settings.close_grace = config.limits.close_grace;
-  settings.drain_deadline = std::chrono::seconds(config.drain_seconds);
+  settings.drain_deadline = std::chrono::seconds(config.drain_seconds) - spreading_time(config);
   return settings;
 }
 
@@ -89,11 +90,15 @@ access::Digest256 random_key() {
 // Returns the number of file descriptors that are reserved for HTTP and the store.
 std::uint64_t files_of_others(const config::Config& config) {
   const auto of_store = static_cast<std::uint64_t>(storage::rocks::RowsOptions().open_files_max);
-  return config.http.connections_max + (config.storage.enabled ? of_store : 0);
+  return config.http.connections_max + (config.has_disk() ? of_store : 0);
 }
 
 Result<std::unique_ptr<ShardStore>, Problems> open_store(const config::Config& config,
                                                          const Log& log) {
+  if (config.cluster.is_edge()) {
+    return std::make_unique<EdgeStore>(config::plan_of(config.cluster), config.storage.shards,
+                                       config.limits.memory_budget_bytes, log);
+  }
   if (!config.storage.enabled) {
     return std::make_unique<VolatileStore>(config.io_threads, config.limits.memory_budget_bytes,
                                            log);
@@ -217,7 +222,7 @@ void Node::build_io_shares() {
     settings.thread.self = ThreadIndex(index);
     shares_.push_back(std::make_unique<IoShare>(
         settings, IoShare::Needs{.policy = files_.access.policy,
-                                 .authentication = pool_,
+                                 .authentication = gate_,
                                  .shards = shards_->port(ThreadIndex(index)),
                                  .clock = needs_.clock,
                                  .log = Log(needs_.sink.of(LogRoom::kFront)),
@@ -303,11 +308,13 @@ NodeOperations::Health Node::health() const {
           .is_old_copy = peers != nullptr && peers->old_copies().is_old_copy(),
           .lacks_space = disk != nullptr && disk->lacks_space(),
           .others_have_space = shards_->cluster().others_have_space(),
-          .moves_clients = steering_ != nullptr && steering_->moves_clients()};
+          .moves_clients = steering_ != nullptr && steering_->moves_clients(),
+          .awaits_access = !gate_.is_open()};
 }
 
 admin::ClusterFacts Node::cluster_page() const {
   admin::ClusterFacts page = shards_->cluster().snapshot()->page;
+  page.role = config_.cluster.is_edge() ? "edge" : "storage";
   page.rebalancing = steering_ != nullptr && steering_->is_rebalancing();
   if (const NodeStore* disk = store_->on_disk();
       disk != nullptr && disk->plan().is_alone() && !disk->has_scale_mark()) {
@@ -318,7 +325,14 @@ admin::ClusterFacts Node::cluster_page() const {
 
 void Node::watch_cluster() {
   shards_->announce_delay();
-  steering_->look(shards_->readiness() == admin::Readiness::kReady);
+  const bool is_ready = shards_->readiness() == admin::Readiness::kReady;
+  if (is_ready && !gate_.is_open() && !std::exchange(opens_gate_, true)) {
+    access_.when_in_force([this] {
+      gate_.open();
+      log_.info("edge_serving");
+    });
+  }
+  steering_->look(is_ready && gate_.is_open());
   if (shards_->cluster().has_retired() && needs_.stop.request("removal")) {
     log_.warn(
         "node_retired",
@@ -341,21 +355,22 @@ void Node::build_service() {
       .set(static_cast<std::int64_t>(config_.limits.memory_budget_bytes));
   handlers_ = std::make_unique<admin::Handlers>(*operations_);
   sys_topics_ = std::make_unique<admin::SysTopics>(
-      sheets(), built_at_, os::kVersion, config_.storage.enabled ? "quorum-fsync" : "memory");
+      sheets(), built_at_, os::kVersion,
+      shards_->settings().is_in_memory ? "memory" : "quorum-fsync");
   service_.on_signals({SIGTERM, SIGINT, SIGHUP}, [this](int signal) { take_signal(signal); });
   service_.every(std::chrono::seconds(1), [this] {
     needs_.sink.report_suppressed();
     distributor_->look(needs_.clock.now());
     sys_topics_->sample();
     administration_->look();
-    if (NodeStore* disk = store_->on_disk()) {
-      ClusterView& cluster = shards_->cluster();
-      disk->look(cluster.is_full());
+    ClusterView& cluster = shards_->cluster();
+    store_->look(cluster.is_full());
+    cluster.set_client_count(connection_limit_.taken());
+    if (const auto known = cluster.snapshot(); known->state) {
+      store_->count_nodes(known->state->nodes.size());
+    }
+    if (const NodeStore* disk = store_->on_disk()) {
       cluster.set_lacks_space(disk->lacks_space());
-      cluster.set_client_count(connection_limit_.taken());
-      if (const auto known = cluster.snapshot(); known->state) {
-        disk->count_nodes(known->state->nodes.size());
-      }
       shards_->watch().report();
       backups_->look();
     }
@@ -385,17 +400,17 @@ void Node::build_http() {
 }
 
 void Node::build_control() {
+  if (shards_->peers() != nullptr) {
+    steering_ = std::make_unique<ClusterSteering>(
+        config_.cluster, ClusterSteering::Needs{shards_->cluster(), receivers(), needs_.clock,
+                                                random_, service_metrics_, log_});
+  }
   if (store_->on_disk() == nullptr) {
     return;
   }
   backups_ = std::make_unique<BackupJob>(BackupJob::Needs{
       *store_->on_disk(), shards_->cluster(), [this] { return reload_->running().access; },
       needs_.clock, service_metrics_, log_});
-  if (shards_->peers() != nullptr) {
-    steering_ = std::make_unique<ClusterSteering>(
-        config_.cluster, ClusterSteering::Needs{shards_->cluster(), receivers(), needs_.clock,
-                                                random_, service_metrics_, log_});
-  }
   control_ = std::make_unique<net::HttpServer>(
       net::HttpServerSettings{.connections_max = kControlConnectionsMax}, service_, open_pages_,
       control_metrics_);

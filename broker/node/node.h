@@ -21,6 +21,7 @@
 #include "broker/net/authentication_pool.h"
 #include "broker/net/server/http_server.h"
 #include "broker/node/admin/current_logins.h"
+#include "broker/node/admin/login_gate.h"
 #include "broker/node/io_share.h"
 #include "broker/node/listeners.h"
 #include "broker/node/process/log_sink.h"
@@ -35,6 +36,13 @@
 #include "broker/node/store/shard_store.h"
 
 namespace godwit::node {
+
+// Returns the part of drain_seconds over which a stopping node spreads the departure of its
+// clients.
+[[nodiscard]] inline Duration spreading_time(const config::Config& config) {
+  return config.cluster.is_edge() ? Duration(std::chrono::seconds(config.drain_seconds)) / 2
+                                  : Duration();
+}
 
 class Node {
  public:
@@ -83,6 +91,8 @@ class Node {
   [[nodiscard]] NodeOperations::Health health() const;
   // Does what a node of a cluster has to do ten times a second.
   void watch_cluster();
+  // Returns when an edge node has sent its clients away, or its time for that is over.
+  void drain_edge();
   // Writes the other nodes' progress to disk (node/shards/old_copy_watch.h), if there is a cluster.
   void keep_progress();
   void bind_http(Problems& problems);
@@ -108,6 +118,8 @@ class Node {
   CurrentLogins logins_;
   MetricSheet pool_metrics_;
   net::AuthenticationPool pool_;
+  LoginGate gate_{pool_, !config_.cluster.is_edge()};
+  bool opens_gate_ = false;  // Only the service thread uses it.
   SpanExport spans_;
   const std::uint32_t connections_max_;  // The configured limit, capped by the open-file limit.
   net::ConnectionLimit connection_limit_;

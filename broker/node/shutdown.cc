@@ -1,5 +1,6 @@
 // This file orders the start and the stop of a node. A part that feeds others stops before them.
 
+#include <future>
 #include <memory>
 
 #include "broker/node/node.h"
@@ -44,6 +45,9 @@ void Node::stop() {
   // 1. /readyz returns 503 to turn load balancers away, and no new connection is accepted.
   operations_->set_phase(NodeOperations::Phase::kStopping);
   listeners_.close();
+  if (config_.cluster.is_edge()) {
+    drain_edge();
+  }
   administration_->stop();  // Its requests need all other threads.
   // 2. All fronts stop at once: they publish wills, send clients away, and write pending output.
   const std::string successor = shards_->cluster().successor();
@@ -62,6 +66,15 @@ void Node::stop() {
   // 5. The service thread stops last, so health requests and a second signal are served until here.
   service_.stop();
   keep_progress();
+}
+
+void Node::drain_edge() {
+  const auto drained = std::make_shared<std::promise<void>>();
+  const std::future<void> end = drained->get_future();
+  const Duration time = spreading_time(config_);
+  service_.post(
+      [this, time, drained] { steering_->drain(time, [drained] { drained->set_value(); }); });
+  end.wait_for(time);
 }
 
 Node::~Node() {

@@ -94,11 +94,19 @@ void log_cluster(const Log& log, const config::Config& config) {
   if (config.cluster.members.empty()) {
     return;
   }
-  log.info("cluster", {{"members", config.cluster.members}, {"self", config.cluster.self}});
+  log.info("cluster", {{"members", config.cluster.members},
+                       {"self", config.cluster.self},
+                       {"role", config.cluster.is_edge() ? "edge" : "storage"}});
 }
 
 // P-16: the log says what an acknowledgement means on this node.
 void log_durability(const Log& log, const config::Config& config) {
+  if (config.cluster.is_edge()) {
+    log.info("durability",
+             {{"level", "quorum-fsync"},
+              {"detail", "this edge node uses no disk, and waits for those of the storage nodes"}});
+    return;
+  }
   if (!config.storage.enabled) {
     log.warn("sessions_in_memory",
              {{"detail",

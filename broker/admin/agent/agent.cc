@@ -22,9 +22,23 @@ bool is_filter_or_empty(std::string_view text) {
 }  // namespace
 
 void Agent::take(std::string question, const Host::Reply& reply) {
-  if (!workers_.post([this, its = std::move(question), reply] { reply(answer(its)); })) {
+  if (!workers_.post([this, its = std::move(question), reply] { answer_or_relay(its, reply); })) {
     reply(std::nullopt);
   }
+}
+
+void Agent::answer_or_relay(std::string_view question, const Host::Reply& reply) {
+  const Envelope envelope = parse_as<Envelope>(question).value_or(Envelope());
+  auto relayed = envelope.name == Fields<RelayQuestion>::kName
+                     ? parse_as<RelayQuestion>(envelope.body)
+                     : std::nullopt;
+  if (!relayed) {
+    reply(answer(question));
+    return;
+  }
+  relay_(*std::move(relayed), [reply](const ContinueReply& result) {
+    reply(text_of(json_of(Envelope{.body = text_of(json_of(result))})));
+  });
 }
 
 template <class Question, class... Others>
@@ -147,7 +161,9 @@ Outcome<Nothing> Agent::reply_to(const TraceStart& question) {
   }
   // Each thread takes its calls in order, so the trace runs when these have returned.
   const auto visited = visits_.fronts([](front::Front& /*front*/, front::Turn& /*turn*/) {});
-  return after(visited ? visits_.part(0, [](session::SessionDirectory& /*shard*/) {}) : visited,
+  return after(visited && !host_.shape().is_edge
+                   ? visits_.part(0, [](session::SessionDirectory& /*shard*/) {})
+                   : visited,
                reply);
 }
 

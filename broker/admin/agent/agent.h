@@ -31,6 +31,9 @@ class Agent {
   // The owner calls this before any question comes.
   using Continuation = std::function<ContinueReply(const ContinueQuestion&)>;
   void continue_by(Continuation continuation) { continuation_ = std::move(continuation); }
+  // The same holds for this. A Relay does not block, because its work may wait for other agents.
+  using Relay = std::function<void(RelayQuestion, std::function<void(const ContinueReply&)>)>;
+  void relay_by(Relay relay) { relay_ = std::move(relay); }
   // Takes the question of another node, and does not block. Thread: any.
   void take(std::string question, const Host::Reply& reply);
   // Returns the answer. Only threads that may block call it.
@@ -45,6 +48,7 @@ class Agent {
   [[nodiscard]] std::string own_name() const;
 
  private:
+  void answer_or_relay(std::string_view question, const Host::Reply& reply);
   template <class Question, class... Others>
   [[nodiscard]] Outcome<std::string> dispatch(const Envelope& question);
 
@@ -65,6 +69,7 @@ class Agent {
 
   Host& host_;
   Continuation continuation_;
+  Relay relay_;
   Visits visits_;
   TraceLogs traces_;
   NodeStatus status_;

@@ -63,6 +63,7 @@ struct HostShape {
   HashKey placement_key;
   std::uint64_t process = 0;  // This number is chosen at random.
   Instant started;
+  bool is_edge = false;  // The node has no replicas, so `on_shard` must not be called.
 };
 
 class Host {

@@ -240,6 +240,13 @@ struct ContinueQuestion {
 };
 GODWIT_FIELDS(ContinueQuestion, method, target, body);
 
+// An edge node passes a request to a storage node, which may ask all nodes for it.
+struct RelayQuestion {
+  using Reply = ContinueReply;
+  ContinueQuestion request;
+};
+GODWIT_FIELDS(RelayQuestion, request);
+
 // --- the node ------------------------------------------------------------------------------------
 
 struct AlarmFacts {

@@ -56,6 +56,9 @@ Outcome<void> Visits::fronts(const std::function<void(front::Front&, front::Turn
 
 Outcome<void> Visits::shard(ShardId shard,
                             const std::function<void(shard::Shard&, records::ShardTime)>& call) {
+  if (host_.shape().is_edge) {
+    return problem(kRefused, "An edge node has no replicas. Ask a storage node.");
+  }
   return keep_appointment([&](auto its) { host_.on_shard(shard, std::move(its)); }, call);
 }
 

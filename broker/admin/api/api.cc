@@ -49,6 +49,7 @@ Api::Api(const Needs& needs) : needs_(needs) {
                                              "outcome", outcome});
   };
   needs.agent.continue_by(std::bind_front(continue_here, std::ref(needs.agent)));
+  needs.agent.relay_by(std::bind_front(&Api::serve_edge, this));
   add(kDone);
   std::ranges::for_each(kProblemKinds, add, &ProblemKind::name);
 }
@@ -170,6 +171,18 @@ void Api::serve(Request request, const http::Peer& peer, std::function<void(Resp
             reply(is_late ? count(too_busy()) : run(its, whole, peer));
           })) {
     reply(count(too_busy()));
+  }
+}
+
+void Api::serve_edge(RelayQuestion question,
+                     const std::function<void(const ContinueReply&)>& reply) {
+  const Instant until = needs_.agent.host().now() + kWaitingTime;
+  if (!workers_.post([this, request = std::move(question.request), reply, until] {
+        const bool is_late =
+            needs_.agent.visits().is_stopping() || needs_.agent.host().now() > until;
+        reply(is_late ? reply_of(too_busy()) : respond_for_edge(needs_.agent, request));
+      })) {
+    reply(reply_of(too_busy()));
   }
 }
 

@@ -59,6 +59,8 @@ class Api final : public http::Service {
   [[nodiscard]] Response refuse(const Request& request, const http::Peer& peer, const Problem& why);
   [[nodiscard]] Response run(const Admitted& admitted, const Request& request,
                              const http::Peer& peer);
+  // The edge node has checked the token, and counts and audits the request.
+  void serve_edge(RelayQuestion question, const std::function<void(const ContinueReply&)>& reply);
   [[nodiscard]] Response count(Outcome<Response> outcome);
 
   const Needs needs_;

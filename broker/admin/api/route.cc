@@ -10,6 +10,13 @@ std::vector<Route> about_processes(std::vector<Route> all) {
   return all;
 }
 
+std::vector<Route> about_sessions(std::vector<Route> all) {
+  for (Route& route : all) {
+    route.needs_storage = true;
+  }
+  return all;
+}
+
 }  // namespace
 
 Route::Place Route::place_of(const Parameter& parameter) const {
@@ -29,7 +36,7 @@ std::vector<Route> joined(std::initializer_list<std::vector<Route>> lists) {
 
 std::span<const Route> routes() {
   static const std::vector<Route> kAll =
-      joined({list_routes(), client_routes(), retained_routes(), message_routes(),
+      joined({list_routes(), about_sessions(client_routes()), retained_routes(), message_routes(),
               about_processes(trace_routes()), access_routes(), about_processes(node_routes())});
   return kAll;
 }

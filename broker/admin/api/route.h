@@ -48,6 +48,8 @@ struct Route {
   // Another node may pass the request here (continuation.h). The handler then must not ask the
   // nodes.
   bool is_continued = false;
+  // The handler needs replicas or a disk, so an edge node passes the request to a storage node.
+  bool needs_storage = false;
 
   enum class Place : std::uint8_t { kPath, kQuery, kBody };
   [[nodiscard]] Place place_of(const Parameter& parameter) const;

@@ -253,6 +253,11 @@ int run_command(const BackupCommand& command) {
   if (!command.directory.empty()) {
     config->storage.directory = command.directory;
   }
+  if (config->cluster.is_edge()) {
+    return config::report(
+        {Error{"an edge node has no store to back up. Run this on a storage node, or name any node "
+               "with --http"}});
+  }
   if (!config->storage.enabled) {
     return config::report({Error{"storage.enabled is false, so the node has no store to back up"}});
   }

@@ -77,6 +77,11 @@ Result<RunningNode, Problems> RunningNode::find(const config::ConfigSources& sou
   if (!config) {
     return fail(std::move(config.error()));
   }
+  if (config->cluster.is_edge()) {
+    return fail(
+        Problems{Error{"an edge node has no directory, and so no socket for commands. Name its "
+                       "http.bind with --http, or run this on a storage node"}});
+  }
   const std::string& own = directory.empty() ? config->storage.directory : directory;
   return RunningNode({.url = "http://localhost", .unix_socket = node::control_socket_in(own)}, {});
 }

@@ -117,14 +117,16 @@ struct RemovalWatch {
 struct RebalanceWatch {
   Progress step(const admin::ClusterFacts& page, Instant now) {
     std::vector<std::uint64_t> clients;
-    for (const admin::MemberFacts& node : page.nodes) {
-      if (node.state == "up" && node.replicas && node.replicas->copying == 0) {
+    const bool of_edges = std::ranges::count(page.edge_nodes, "up", &admin::MemberFacts::state) > 0;
+    for (const admin::MemberFacts& node : of_edges ? page.edge_nodes : page.nodes) {
+      if (node.state == "up" && (of_edges || (node.replicas && node.replicas->copying == 0))) {
         clients.push_back(node.clients);
       }
       moved_at = node.moves_clients ? now : moved_at;
     }
     before = before.empty() ? clients : before;
-    const std::string counts = fmt::format("Connections: {}", fmt::join(clients, ", "));
+    const std::string counts = fmt::format(
+        "Connections{}: {}", of_edges ? " of the edge nodes" : "", fmt::join(clients, ", "));
     // The nodes report at different times, so a client that has just moved may count twice.
     const auto sum = [](const auto& all) { return std::reduce(all.begin(), all.end()); };
     const bool counts_twice =
@@ -235,7 +237,8 @@ int run_command(const ClusterRaiseLevelCommand& command) {
   };
   // A node without a disk has no socket at which it could be asked.
   if (command.directory.empty() && command.remote.address.empty()) {
-    if (const auto own = config::load_config(command.sources); own && !own->storage.enabled) {
+    if (const auto own = config::load_config(command.sources);
+        own && !own->storage.enabled && !own->cluster.is_edge()) {
       return print(admin::json_of(admin::LevelRaised{.message = admin::kNothingToRaise}));
     }
   }

@@ -114,6 +114,19 @@ std::string level_hint(const admin::ClusterFacts& page) {
       *page.available_level);
 }
 
+std::string edge_table_of(const admin::ClusterFacts& page) {
+  if (page.edge_nodes.empty()) {
+    return {};
+  }
+  std::vector<TableRow> rows{{"EDGE NODE", "ID", "STATE", "CLIENTS", "ZONE"}};
+  for (const admin::MemberFacts& edge : page.edge_nodes) {
+    rows.push_back({visible(edge.address), edge.id ? std::to_string(*edge.id) : "-",
+                    visible(edge.state), std::to_string(edge.clients),
+                    visible(edge.zone.value_or("-"))});
+  }
+  return "\n" + TableLayout().lines_of(rows);
+}
+
 std::string status_table_of(const admin::ClusterFacts& page) {
   if (page.nodes.empty()) {
     return "This node is alone: it has no cluster.members.\n" + level_hint(page);
@@ -138,7 +151,7 @@ std::string status_table_of(const admin::ClusterFacts& page) {
   }
   notes += page.rebalancing ? "A rebalance moves clients.\n" : "";
   notes += advice_in(page) + level_hint(page);
-  return TableLayout().lines_of(rows) + (notes.empty() ? "" : "\n" + notes);
+  return TableLayout().lines_of(rows) + edge_table_of(page) + (notes.empty() ? "" : "\n" + notes);
 }
 
 template <class Value>

@@ -10,6 +10,7 @@
 
 #include "broker/config/address.h"
 #include "broker/config/cluster_plan.h"
+#include "broker/config/listener_kind.h"
 #include "broker/records/peers/node_status.h"
 #include "cluster/membership/report.h"
 #include "cluster/peer/wire/hello.h"
@@ -35,9 +36,10 @@ class ClusterChecker {
     const ClusterConfig& cluster = config_.cluster;
     if (peer::host_of(cluster.self).empty() ||
         !is_visible_text(cluster.self, peer::kAddressBytesMax)) {
-      report(
-          "self",
-          "must be the NAME:PORT of this node: one of cluster.members, or that of a further node");
+      report("self", cluster.is_edge()
+                         ? "must be the NAME:PORT at which the other nodes reach this edge node"
+                         : "must be the NAME:PORT of this node: one of cluster.members, or that of "
+                           "a further node");
     }
     if (!is_visible_text(cluster.zone, membership::kZoneBytesMax)) {
       report("zone", fmt::format("must have at most {} visible ASCII characters",
@@ -51,7 +53,9 @@ class ClusterChecker {
              "must have 32 hexadecimal digits, the same on all nodes; `openssl rand -hex 16` draws "
              "some");
     }
-    if (!config_.storage.enabled) {
+    if (cluster.is_edge()) {
+      check_edge();
+    } else if (!config_.storage.enabled) {
       problems_.push_back(Error{fmt::format(
           "{}: a cluster keeps everything on disks; leave it out, or leave out cluster.members",
           origins_.place("storage.enabled"))});
@@ -74,6 +78,25 @@ class ClusterChecker {
       report("members",
              "must name three nodes, each as NAME:PORT, parted by blanks. A fourth or fifth "
              "node has the same list, and its own name in cluster.self");
+    }
+  }
+
+  void check_edge() {
+    if (std::ranges::count(members_, config_.cluster.self) > 0) {
+      report("self",
+             "is one of cluster.members, which are storage nodes. An edge node needs its own "
+             "NAME:PORT, and is not in that list");
+    }
+    for (const ListenerKind& kind : kListenerKinds) {
+      const std::vector<ListenerConfig>& listeners = config_.listeners.*kind.list;
+      for (std::size_t index = 0; index < listeners.size(); ++index) {
+        if (listeners[index].durability == Durability::kMemory) {
+          problems_.push_back(Error{fmt::format(
+              "{}: an edge node may vanish at any time, so it acknowledges only what is on the "
+              "disks of storage nodes; leave it out, or use this listener on a storage node",
+              origins_.place(fmt::format("{}.durability", kind.section), index))});
+        }
+      }
     }
   }
 
@@ -109,6 +132,11 @@ class ClusterChecker {
 void check_cluster(const Config& config, const Origins& origins, Problems& problems) {
   if (!config.cluster.members.empty()) {
     ClusterChecker(config, origins, problems).check();
+  } else if (config.cluster.is_edge()) {
+    problems.push_back(
+        Error{fmt::format("{}: an edge node needs a cluster. Set cluster.members and cluster.id as "
+                          "on the storage nodes, and cluster.self to its own NAME:PORT",
+                          origins.place("cluster.role"))});
   }
 }
 

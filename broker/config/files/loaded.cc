@@ -63,7 +63,7 @@ Result<Loaded, Problems> load_all(const ConfigSources& sources,
 }
 
 Result<void> check_data_folder(const Config& config) {
-  if (!config.storage.enabled) {
+  if (!config.has_disk()) {
     return {};
   }
   return storage::rocks::NodeDirectory::check(config.storage.directory,

@@ -39,6 +39,8 @@ inline constexpr std::string_view kChoices<CertificateIdentity>[] = {
     "none", "common_name", "san_dns", "san_email", "san_uri"};
 template <>
 inline constexpr std::string_view kChoices<Durability>[] = {"quorum-fsync", "memory"};
+template <>
+inline constexpr std::string_view kChoices<NodeRole>[] = {"storage", "edge"};
 
 template <class Field>
 OptionValue to_value(const Field& field) {

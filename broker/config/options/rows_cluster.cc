@@ -23,8 +23,17 @@ constexpr std::array kClusterRows = {
         .type = OptionType::kText,
         .help =
             "The `NAME:PORT` at which the other nodes reach this one: one of `cluster.members`, "
-            "or that of a fourth or fifth node.",
+            "or that of a fourth or fifth node or of an edge node.",
         .field = OPTION_FIELD(config.cluster.self),
+    },
+    Option{
+        .name = "cluster.role",
+        .type = OptionType::kChoice,
+        .choices = "storage edge",
+        .help = "`storage`: this node has a replica of every shard on its disk. `edge`: it only "
+                "serves clients, and uses no disk. Of the section `storage` it then reads only "
+                "`shards`, which must be as on the other nodes.",
+        .field = OPTION_FIELD(config.cluster.role),
     },
     Option{
         .name = "cluster.id",
@@ -111,7 +120,8 @@ constexpr std::array kClusterRows = {
         .min = 1,
         .max = admin::kRebalanceRateMax,
         .help = "How many clients each node moves in a second during a rebalance that begins at "
-                "this node, unless `godwit cluster rebalance --rate` says otherwise.",
+                "this node, unless `godwit cluster rebalance --rate` says otherwise. An edge node "
+                "that stops moves at least so many.",
         .field = OPTION_FIELD(config.cluster.rebalance_per_second),
     },
     Option{

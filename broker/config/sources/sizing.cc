@@ -28,13 +28,16 @@ constexpr std::uint64_t kBytesForAThread = mebibytes(512);
 std::uint64_t bytes_beside_budgets(const Config& config) {
   return kProgramBytes + (config.cluster.members.empty() ? 0 : kPeerBuffersBytes) +
          config.access.authentication_threads * kPasswordCheckBytes +
-         (config.storage.enabled ? kWritesUnderWayBytes + config.storage.memory_bytes +
-                                       config.storage.shards * kShardCacheBytes
-                                 : 0);
+         (config.has_disk() ? kWritesUnderWayBytes + config.storage.memory_bytes +
+                                  config.storage.shards * kShardCacheBytes
+                            : 0);
 }
 
-// The fronts, the shards and a store in memory each have limits.memory_budget_bytes.
-std::uint64_t budget_count(const Config& config) { return config.storage.enabled ? 2 : 3; }
+// The fronts, the shards and a store in memory each have limits.memory_budget_bytes. On an edge
+// node, outlines and payloads in transit take the place of the shards.
+std::uint64_t budget_count(const Config& config) {
+  return config.storage.enabled || config.cluster.is_edge() ? 2 : 3;
+}
 
 class Sizer {
  public:

@@ -1,6 +1,7 @@
 #include "broker/node/admin/live_access.h"
 
 #include <algorithm>
+#include <atomic>
 #include <iterator>
 #include <utility>
 
@@ -140,6 +141,21 @@ void LiveAccess::apply_users(const admin::AccessState& before, const admin::Acce
       front.steering(turn).expel(*removed, "the user is removed");
     }});
   }
+}
+
+// Each thread takes its mail in order. In the first round the fronts pass the records on to
+// `apply`, and in the second they take its results.
+void LiveAccess::when_in_force(std::function<void()> then) {
+  after_fronts([this, last = std::move(then)] { after_fronts(last); });
+}
+
+void LiveAccess::after_fronts(std::function<void()> then) {
+  const auto left = std::make_shared<std::atomic<std::size_t>>(fronts_.size());
+  on_fronts({[this, left, next = std::move(then)](front::Front&, front::Turn&) {
+    if (--*left == 0) {
+      needs_.service.post(next);
+    }
+  }});
 }
 
 void LiveAccess::on_fronts(const net::FrontCall& call) {

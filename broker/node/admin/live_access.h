@@ -4,6 +4,7 @@
 // The node owns it. The I/O threads call `stored`, any thread `state`, the service thread the rest.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <vector>
@@ -36,6 +37,9 @@ class LiveAccess final : public front::OwnRecords {
   void set_files(const config::Access& files, const config::AccessConfig& config);
   void stored(std::string_view key, std::string_view value) override;
   [[nodiscard]] std::shared_ptr<const admin::AccessState> state() const;
+  // Calls `then` on the service thread when all records that the shard server has sent to the
+  // fronts so far are in force on all threads.
+  void when_in_force(std::function<void()> then);
 
  private:
   // New rules make fronts and shards check every subscription, and new bans every connection. So
@@ -49,6 +53,8 @@ class LiveAccess final : public front::OwnRecords {
   void apply(Changes changes);
   void apply_users(const admin::AccessState& before, const admin::AccessState& now);
   void on_fronts(const net::FrontCall& call);
+  // Calls `then` on the service thread when each front has taken the mail that it has now.
+  void after_fronts(std::function<void()> then);
 
   const Needs needs_;
   std::vector<net::IoMailbox*> fronts_;

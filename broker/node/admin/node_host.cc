@@ -44,7 +44,8 @@ NodeHost::NodeHost(Needs needs) : needs_(std::move(needs)) {
             .is_clustered = shards.is_clustered,
             .placement_key = shards.placement_key,
             .process = random() | 1U,
-            .started = needs_.clock.now()};
+            .started = needs_.clock.now(),
+            .is_edge = needs_.shards.is_on_edge()};
 }
 
 std::uint64_t NodeHost::milliseconds_since_1970() const {
@@ -73,8 +74,11 @@ std::vector<admin::Member> NodeHost::members() const {
   }
   const auto known = needs_.shards.cluster().snapshot();
   std::vector<admin::Member> all{{known->self, needs_.self, true}};
-  for (std::size_t index = 0; known->state && index < known->state->nodes.size(); ++index) {
-    if (const membership::Node& node = known->state->nodes[index]; node.address != needs_.self) {
+  if (!known->state) {
+    return all;
+  }
+  for (const membership::Node& node : known->state->members()) {
+    if (node.address != needs_.self) {
       const std::uint32_t level = peers->calls().last_level_of(node.id);
       all.push_back(
           {node.id, node.address, false, level != 0 && level < peer::kAdministrationLevel});

@@ -1,11 +1,14 @@
 // ClusterSteering carries out what an operator asks of this node's cluster: it passes removals on
-// to the meta leader, and lets the fronts move clients during a rebalance.
+// to the meta leader, and lets the fronts move clients during a rebalance, and before an edge node
+// stops.
 //
 // Owner: the node. Thread: the service thread.
 #pragma once
 
 #include <array>
 #include <cstdint>
+#include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -13,6 +16,7 @@
 #include "base/telemetry/metrics.h"
 #include "broker/admin/control.h"
 #include "broker/net/accept/distributor.h"
+#include "broker/node/shards/client_drain.h"
 #include "broker/node/shards/cluster_view.h"
 #include "broker/shard_server/members/rebalancer.h"
 #include "cluster/membership/removal.h"
@@ -38,7 +42,11 @@ class ClusterSteering final : public admin::Steering {
 
   // Call it ten times a second. `is_ready` says whether this node takes clients.
   void look(bool is_ready);
-  [[nodiscard]] bool is_rebalancing() const { return rebalancer_.current() != 0; }
+  // Sends all clients away within `time_max`, and then calls `done`. No rebalance follows.
+  void drain(Duration time_max, std::function<void()> done);
+  [[nodiscard]] bool is_rebalancing() const {
+    return rebalancer_.current() != 0 || edges_rebalance_;
+  }
   // Returns whether this node has more than its share, and should get no new clients.
   [[nodiscard]] bool moves_clients() const { return told_.moves_clients; }
 
@@ -47,6 +55,9 @@ class ClusterSteering final : public admin::Steering {
   // Tells the fronts and the log that a rebalance has begun or ended.
   void note_rebalance(const ClusterView::Snapshot& known);
   void move(shard_server::Rebalancer::Move move);
+  // Connects the storage nodes, which only give orders and watch, to a rebalance of the edge nodes.
+  void follow_edges(const ClusterView::Snapshot& known);
+  void continue_drain(bool is_ready);
 
   const config::ClusterConfig config_;
   const Needs needs_;
@@ -57,7 +68,11 @@ class ClusterSteering final : public admin::Steering {
   shard_server::Rebalancer rebalancer_;
   std::uint64_t noted_ = 0;  // The rebalance that the fronts know of.
   records::Rebalancing told_;
-  bool awaits_start_;  // A rebalance begins when this node becomes ready.
+  bool awaits_start_;                          // A rebalance begins when this node becomes ready.
+  bool edges_rebalance_ = false;               // Only a storage node sets this.
+  std::vector<std::uint64_t> storage_orders_;  // An edge node has heard these at its last look.
+  std::optional<ClientDrain> drain_;
+  std::function<void()> drained_;  // It is empty after its call.
 };
 
 }  // namespace godwit::node

@@ -1,6 +1,7 @@
 #include "broker/node/shards/cluster_view.h"
 
 #include <algorithm>
+#include <iterator>
 #include <set>
 #include <utility>
 
@@ -101,7 +102,7 @@ std::vector<admin::MemberFacts> list_nodes(const ClusterKnowledge& facts) {
   for (const auto& [address, peer] : facts.peers) {
     const auto seed = std::ranges::find(facts.seeds, address);
     const bool is_seed = seed != facts.seeds.end();
-    const bool reports = peer.contact == membership::Contact::kReports;
+    const bool reports = peer.contact == membership::Contact::kReports && !peer.report.is_edge;
     if (facts.state ? reports && peer.report.is_applicant() && facts.state->find(address) == nullptr
                     : reports || is_seed) {
       const auto index = static_cast<std::uint64_t>(seed - facts.seeds.begin());
@@ -112,12 +113,44 @@ std::vector<admin::MemberFacts> list_nodes(const ClusterKnowledge& facts) {
   return nodes;
 }
 
+// Returns the edge nodes, and then those that apply. Their positions follow `last`.
+std::vector<admin::MemberFacts> describe_edges(const ClusterKnowledge& facts, std::uint64_t last,
+                                               Instant now) {
+  std::vector<admin::MemberFacts> edges;
+  for (std::size_t index = 0; facts.state && index < facts.state->edges.size(); ++index) {
+    const membership::Node& edge = facts.state->edges[index];
+    edges.push_back({.address = edge.address});
+    describe_member(facts, edge, now, edges.back());
+  }
+  for (const auto& [address, peer] : facts.peers) {
+    if (peer.contact == membership::Contact::kReports && peer.report.is_edge &&
+        peer.report.is_applicant() &&
+        (!facts.state || facts.state->find_edge(address) == nullptr)) {
+      edges.push_back({.address = address});
+      describe_by_report(peer, edges.back());
+    }
+  }
+  for (admin::MemberFacts& one : edges) {
+    one.node = ++last;
+    one.disk.reset();
+    one.replicas.reset();
+  }
+  return edges;
+}
+
 std::vector<ShardVotes> votes_of_shards(shard_server::ShardServer& server) {
   std::vector<ShardVotes> all;
   if (!server.members().takes_part()) {
     return all;
   }
   const membership::Record& record = server.members().membership().record();
+  if (server.shards().identity().is_edge) {
+    for (const shard_server::KnownShard& known : std::as_const(server).shards().known()) {
+      all.push_back({record.state->placement.at(shard_server::group_of(known.id()).value()),
+                     server.is_ready() || server.shards().leader_of(known.id())});
+    }
+    return all;
+  }
   for (const shard_server::LocalShard& local : server.shards()) {
     const raft::GroupId group = shard_server::group_of(local.id);
     const raft::Configuration& own = server.shards().core(local.id).configuration();
@@ -183,8 +216,10 @@ std::optional<admin::ClusterOutage> outage_of(const ClusterKnowledge& facts, Ins
 
 std::vector<records::NodeStatus> serving_nodes(const ClusterKnowledge& facts) {
   std::vector<records::NodeStatus> serving;
-  for (std::size_t index = 0; facts.state && index < facts.state->nodes.size(); ++index) {
-    const membership::Node& node = facts.state->nodes[index];
+  if (!facts.state) {
+    return serving;
+  }
+  for (const membership::Node& node : facts.state->members()) {
     const records::NodeStatus& status = facts.gossip.members().at(node.id).status;
     if (status.version > 0 &&
         standing_of(*facts.state, facts.peers, node) == membership::Standing::kFit) {
@@ -192,6 +227,13 @@ std::vector<records::NodeStatus> serving_nodes(const ClusterKnowledge& facts) {
     }
   }
   return serving;
+}
+
+std::vector<records::NodeStatus> sharing_nodes(const std::vector<records::NodeStatus>& serving) {
+  std::vector<records::NodeStatus> edges;
+  std::ranges::copy_if(serving, std::back_inserter(edges),
+                       [](const records::NodeStatus& one) { return is_edge(one.node); });
+  return edges.empty() ? serving : edges;
 }
 
 void note_progress(shard_server::ShardServer& shard_server, Instant now,
@@ -214,13 +256,14 @@ admin::ClusterFacts describe_cluster(const ClusterKnowledge& facts, Instant now)
                            .outage = outage_of(facts, now)};
   for (admin::MemberFacts& one : page.nodes) {
     const membership::Peer& peer = peer_at(facts.peers, one.address);
-    if (!facts.state ||
-        (peer.contact == membership::Contact::kReports && peer.report.is_applicant())) {
+    if (!facts.state || (peer.contact == membership::Contact::kReports &&
+                         peer.report.is_applicant() && !peer.report.is_edge)) {
       describe_by_report(peer, one);
     } else {
       describe_member(facts, *facts.state->find(one.address), now, one);
     }
   }
+  page.edge_nodes = describe_edges(facts, page.nodes.empty() ? 0 : page.nodes.back().node, now);
   if (facts.state && page.level < membership::kScaleLevel &&
       !hindrance_of_rising(*facts.state, facts.peers)) {
     page.available_level = membership::kScaleLevel;
@@ -252,6 +295,7 @@ std::optional<membership::Report> ClusterView::exchange(shard_server::ShardServe
                                members.wait(),         votes_of_shards(shard_server)};
   snapshot->page = describe_cluster(facts, now);
   snapshot->serving = serving_nodes(facts);
+  snapshot->sharing = sharing_nodes(snapshot->serving);
   note_progress(shard_server, now, *snapshot);
 
   const std::lock_guard lock(mutex_);

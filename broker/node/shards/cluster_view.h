@@ -45,6 +45,9 @@ class ClusterView {
     std::optional<membership::State> state;  // An applicant has none.
     membership::Peers peers;
     std::vector<records::NodeStatus> serving;  // The nodes that can take clients.
+    // A rebalance evens these out: the edge nodes among them if there are any, because a load
+    // balancer may then send no client to a storage node.
+    std::vector<records::NodeStatus> sharing;
     // Each shard's current term, and the index that its replica here has applied. That includes all
     // that was acknowledged until `has_all_until`, and no later term had a leader then.
     std::vector<raft::LogPosition> applied;

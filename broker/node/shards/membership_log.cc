@@ -46,6 +46,9 @@ void MembershipLog::changed(const membership::Record& record) {
   const membership::Record former = std::exchange(record_, record);
   if (former.state) {
     compare(*former.state, record.state.value());
+    compare_edges(*former.state, *record.state);
+  } else if (is_edge(record.node)) {
+    log_.info("edge_admitted", {{"id", std::to_string(record.node.value())}});
   } else if (record.state && record.node.value() <= record.state->founders) {
     log_.info("cluster_formed", {{"nodes", std::to_string(record.state->nodes.size())}});
   } else if (record.state) {
@@ -88,6 +91,21 @@ void MembershipLog::compare(const membership::State& former, const membership::S
     log_.info("votes_moved", {{"from", std::to_string(former.votes_of(record_.node))},
                               {"to", std::to_string(votes)},
                               {"groups", std::to_string(state.placement.size())}});
+  }
+}
+
+void MembershipLog::compare_edges(const membership::State& former,
+                                  const membership::State& state) const {
+  for (const membership::Node& edge : former.edges) {
+    if (state.find_edge(edge.id) == nullptr) {
+      log_.info("edge_removed",
+                {{"address", edge.address}, {"id", std::to_string(edge.id.value())}});
+    }
+  }
+  for (const membership::Node& edge : state.edges) {
+    if (former.find_edge(edge.id) == nullptr) {
+      log_.info("edge_added", {{"address", edge.address}, {"id", std::to_string(edge.id.value())}});
+    }
   }
 }
 

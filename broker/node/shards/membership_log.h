@@ -40,6 +40,7 @@ class MembershipLog {
     std::uint64_t bytes_before = 0;
   };
 
+  void compare_edges(const membership::State& former, const membership::State& state) const;
   void compare(const membership::State& former, const membership::State& state) const;
 
   const Log log_;

@@ -33,6 +33,7 @@ std::string listen_address(const std::string& bind) {
 
 NodePeers::NodePeers(const config::ClusterConfig& config, const Self& self, const Needs& needs)
     : log_(needs.sink),
+      is_edge_(self.plan.is_edge),
       shard_count_(self.shard_count),
       directory_(self.directory),
       old_copies_({.directory = self.directory,
@@ -55,6 +56,9 @@ Result<std::unique_ptr<NodePeers>, Problems> NodePeers::listen(
                    .process = self.process,
                    .features = {},
                    .address = config.self};
+  if (self.plan.is_edge) {
+    settings.self.features.min = peer::kScaleLevel;
+  }
   settings.listen = listen_address(config.bind);
   settings.queue_bytes_max = kQueueBytesMax;
   settings.batch_bytes_max = kPeerSendBytesMax;
@@ -78,7 +82,7 @@ void NodePeers::follow(const shard_server::Acquaintances& known) {
   const bool is_as_founded = record.state && record.state->level() == membership::kFirstLevel;
   peer::Members members{.self = record.node,
                         .level_min = is_as_founded ? 1 : peer::kMembershipLevel};
-  if (record.state && record.state->level() >= membership::kScaleLevel) {
+  if (is_edge_ || (record.state && record.state->level() >= membership::kScaleLevel)) {
     members.level_min = peer::kScaleLevel;
   }
   PeerDisks peer_disks;
@@ -91,13 +95,18 @@ void NodePeers::follow(const shard_server::Acquaintances& known) {
       if (node->disk != membership::kUnknownDisk) {
         one.disk = peer_disks[node->id] = node->disk;
       }
+    } else if (const auto* edge = record.state ? record.state->find_edge(address) : nullptr) {
+      one.node = edge->id;
+      one.disk = edge->disk;
     }
   }
-  if (const auto kept = keep_peer_disks(directory_, peer_disks); !kept) {
-    log_.error("companions_not_kept", {{"what", kept.error().text}});
-    std::_Exit(os::kExitDisk);
+  if (!is_edge_) {
+    if (const auto kept = keep_peer_disks(directory_, peer_disks); !kept) {
+      log_.error("companions_not_kept", {{"what", kept.error().text}});
+      std::_Exit(os::kExitDisk);
+    }
+    old_copies_.expect(std::move(addresses));
   }
-  old_copies_.expect(std::move(addresses));
   peers_->connect(std::move(members));
 }
 
@@ -109,7 +118,7 @@ void NodePeers::stop() {
 }
 
 void NodePeers::tell_progress(const shard_server::ShardServer& shard_server, Instant now) {
-  if (now < next_progress_) {
+  if (is_edge_ || now < next_progress_) {
     return;
   }
   next_progress_ = now + kProgressInterval;

@@ -39,7 +39,7 @@ class NodePeers {
     membership::Record record;
     peer::Id disk;
     peer::Id process;
-    std::string directory;  // The directory of the store.
+    std::string directory;  // The directory of the store; empty on an edge node.
     std::uint16_t shard_count = 0;
     std::uint64_t entries_at_start = 0;  // The sum of the last log indexes of all shards.
   };
@@ -73,6 +73,9 @@ class NodePeers {
   [[nodiscard]] OldCopyWatch& old_copies() { return old_copies_; }
 
   [[nodiscard]] std::vector<const MetricSheet*> sheets() const {
+    if (is_edge_) {
+      return {&metrics_, &log_metrics_};
+    }
     return {&metrics_, &log_metrics_, &old_copies_.metrics()};
   }
 
@@ -80,6 +83,7 @@ class NodePeers {
   NodePeers(const config::ClusterConfig& config, const Self& self, const Needs& needs);
 
   const Log log_;
+  const bool is_edge_;
   const std::uint16_t shard_count_;
   const std::string directory_;
   OldCopyWatch old_copies_;

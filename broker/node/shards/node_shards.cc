@@ -54,7 +54,8 @@ shard_server::ServerIdentity make_identity(const ShardStore& store, std::uint16_
                                         .shard_count = store.shard_count(),
                                         .wall_at_start = records::from_milliseconds(store.time()),
                                         .started = clock.now(),
-                                        .level = store.level()};
+                                        .level = store.level(),
+                                        .is_edge = store.plan().is_edge};
   crypto::fill_random(identity.process.bytes);
   return identity;
 }
@@ -116,7 +117,9 @@ NodeShards::NodeShards(ShardStore& store, const config::Config& config, const Lo
     cluster_.set_lacks_space(disk->lacks_space());
   }
   // The very first status has the address, because the next node of a rollout stops right after it.
-  const records::Rebalancing reachable{.client_address = config.cluster.client_address};
+  // An edge node names it when it is ready.
+  const records::Rebalancing reachable{.client_address =
+                                           identity_.is_edge ? "" : config.cluster.client_address};
   cluster_.set_rebalancing(reachable);
   shard_server_.set_load({.rebalancing = reachable});
   for (std::uint16_t thread = 0; thread < config.io_threads; ++thread) {
@@ -131,7 +134,9 @@ Result<std::unique_ptr<NodeShards>, Problems> NodeShards::load(ShardStore& store
                                                                const access::Policy& policy,
                                                                const Log& log) {
   std::unique_ptr<NodeShards> shards(new NodeShards(store, config, log));
-  if (auto added = shards->add_shards(config.cgroup); !added) {
+  if (store.plan().is_edge) {
+    shards->start_edge();
+  } else if (auto added = shards->add_shards(config.cgroup); !added) {
     return fail(std::move(added.error()));
   }
   shards->shard_server_.set_policy(policy);
@@ -195,11 +200,23 @@ Result<void, Problems> NodeShards::start_member(const std::vector<FoundReplica>&
   return {};
 }
 
+void NodeShards::start_edge() {
+  const config::ClusterPlan& plan = store_.plan();
+  membership::Self self{.shape = {plan.members, store_.shard_count() + 1U},
+                        .address = plan.self,
+                        .zone = plan.zone,
+                        .patience = plan.patience,
+                        .is_edge = true};
+  crypto::fill_random(self.disk);
+  FoundReplica no_meta{};
+  shard_server_.members().start(self, {}, no_meta);
+}
+
 void NodeShards::settle() {
   while (!shard_server_.shards().have_settled()) {
     shard_server_.turn();
-    if (!shard_server_.failure().empty()) {
-      fail_with(shard_server_.failure());
+    if (!shard_server_.shards().failure().empty()) {
+      fail_with(shard_server_.shards().failure());
     }
     write_here(shard_server_.take_work());
   }
@@ -218,7 +235,7 @@ front::ShardSettings NodeShards::settings() const {
   front::ShardSettings settings{.count = store_.shard_count(),
                                 .node = store_.node(),
                                 .is_clustered = !store_.plan().is_alone(),
-                                .is_in_memory = store_.on_disk() == nullptr};
+                                .is_in_memory = is_volatile()};
   settings.placement_key = store_.placement_key();
   if (settings.is_clustered) {
     settings.record_bytes_max = config::kClusterMessageBytesMax;
@@ -272,12 +289,12 @@ std::size_t NodeShards::retained_bytes() {
 Result<void, Problems> NodeShards::listen(const config::ClusterConfig& config,
                                           const config::ClusterCertificate& certificate,
                                           LogSink& sink) {
-  const NodeStore& disk = *store_.on_disk();  // The configuration of a cluster demands a disk.
+  const NodeStore* disk = store_.on_disk();
   const NodePeers::Self self{.plan = store_.plan(),
                              .record = shard_server_.members().membership().record(),
-                             .disk = disk.identity().disk.bytes,
+                             .disk = shard_server_.members().membership().self().disk,
                              .process = identity_.process.bytes,
-                             .directory = disk.directory(),
+                             .directory = disk != nullptr ? disk->directory() : "",
                              .shard_count = store_.shard_count(),
                              .entries_at_start = entries_at_start_};
   auto peers = NodePeers::listen(config, certificate, self, {*this, sink});
@@ -325,6 +342,9 @@ void NodeShards::stop() {
 }
 
 void NodeShards::announce_delay() {
+  if (identity_.is_edge) {
+    return;  // No Raft group waits for it.
+  }
   const bool is_late = clock_.now() >= turn_.late_from();
   if (!peers_->announce_delay(is_late)) {
     return;

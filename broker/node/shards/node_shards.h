@@ -86,6 +86,7 @@ class NodeShards final : private CommitReceiver,
   [[nodiscard]] admin::Readiness readiness() const {
     return readiness_.load(std::memory_order_relaxed);
   }
+  [[nodiscard]] bool is_on_edge() const { return identity_.is_edge; }
   // Returns null for a node that is alone.
   [[nodiscard]] NodePeers* peers() { return peers_.get(); }
   [[nodiscard]] ClusterView& cluster() { return cluster_; }
@@ -111,6 +112,11 @@ class NodeShards final : private CommitReceiver,
   NodeShards(ShardStore& store, const config::Config& config, const Log& log);
   [[nodiscard]] Result<void, Problems> add_shards(const os::CgroupLimits& cgroup);
   [[nodiscard]] Result<void, Problems> start_member(const std::vector<FoundReplica>& shards);
+  void start_edge();
+  // Returns whether sessions end with this process. Those of an edge node are on other disks.
+  [[nodiscard]] bool is_volatile() const {
+    return store_.on_disk() == nullptr && !identity_.is_edge;
+  }
   // Runs the shard server of a standalone node until every shard has its leader here, has attached
   // this process, and has taken the messages that other shards had for it. Before that, clients
   // would be refused.
@@ -127,6 +133,7 @@ class NodeShards final : private CommitReceiver,
   void answer(ThreadIndex front, std::vector<records::Answer>& answers) override;
   // Acts on the record that this node has stored. It ends the process of a replaced node.
   void follow(const shard_server::Acquaintances& known);
+  void follow_on_disk(const membership::Record& record);
   // Marks the store with membership::kScaleLevel, or ends the process.
   void mark_store();
 
@@ -154,6 +161,7 @@ class NodeShards final : private CommitReceiver,
   ClusterView cluster_;
   MembershipLog membership_log_;
   std::uint64_t entries_at_start_ = 0;
+  bool is_leaving_ = false;           // Only the shard server's thread uses it.
   std::unique_ptr<NodePeers> peers_;  // Null if this node is alone.
 };
 

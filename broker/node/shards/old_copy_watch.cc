@@ -22,6 +22,9 @@ OldCopyWatch::OldCopyWatch(Self self, Log log)
       old_copy_(metrics_.add(
           {MetricKind::kGauge, "godwit_store_old_copy",
            "1 if this process started with less than its node had acknowledged before."})) {
+  if (self_.directory.empty()) {
+    return;
+  }
   const std::string path = self_.directory + "/" + std::string(kProgressFile);
   const auto text = os::read_file(path, kProgressBytesMax);
   const auto value =

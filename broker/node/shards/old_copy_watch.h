@@ -29,7 +29,7 @@ namespace godwit::node {
 class OldCopyWatch {
  public:
   struct Self {
-    std::string directory;
+    std::string directory;  // It is empty on an edge node, whose watch expects no members.
     peer::Id process{};
     std::uint64_t entries_at_start = 0;
   };

@@ -1,5 +1,6 @@
 // These ports connect the fronts to the shard server of their node. The front on the shard server's
 // thread calls it directly; the other fronts send mail.
+#include <algorithm>
 #include <cstdlib>
 #include <iterator>
 #include <utility>
@@ -37,8 +38,8 @@ class NodeShards::Here final : public front::ShardPort {
     if (!shards_.commit_thread_ && turn_.is_due(now)) {
       turn_.run();  // The new entries are written already, so this turn applies them.
     }
-    if (!shards_.shard_server_.failure().empty()) {
-      shards_.fail_with(shards_.shard_server_.failure());
+    if (!shards_.shard_server_.shards().failure().empty()) {
+      shards_.fail_with(shards_.shard_server_.shards().failure());
     }
     if (shards_.peers_ != nullptr) {
       look_at_cluster(now);
@@ -49,7 +50,8 @@ class NodeShards::Here final : public front::ShardPort {
 
   [[nodiscard]] std::vector<records::WillToMatch> leave() override {
     shards_.shard_server_.leave();
-    if (shards_.store_.on_disk() != nullptr) {
+    shards_.is_leaving_ = true;
+    if (!shards_.is_volatile()) {
       return {};
     }
     return shards_.shard_server_.shards().waiting_wills();
@@ -59,7 +61,7 @@ class NodeShards::Here final : public front::ShardPort {
     if (said_goodbye_ + 1 < shards_.ports_.size()) {
       return false;
     }
-    if (!shards_.shard_server_.is_idle()) {
+    if (!(shards_.identity_.is_edge ? has_said_farewell() : shards_.shard_server_.is_idle())) {
       return false;
     }
     // The other fronts may end only now: until here, a request could wait for any front to confirm
@@ -73,6 +75,24 @@ class NodeShards::Here final : public front::ShardPort {
   }
 
  private:
+  [[nodiscard]] bool has_said_farewell() {
+    shard_server::ShardServer& server = shards_.shard_server_;
+    if (!says_farewell_ && (!server.members().takes_part() || server.is_idle())) {
+      says_farewell_ = true;
+      turn_.note_input();
+    }
+    return says_farewell_ && server.say_farewell();
+  }
+
+  // Returns whether this is a new edge node that knows whom to ask for each outline.
+  [[nodiscard]] bool loads_outlines() const {
+    const shard_server::LocalShards& all = shards_.shard_server_.shards();
+    return all.identity().is_edge && !was_ready_ &&
+           std::ranges::all_of(all.known(), [&](const shard_server::KnownShard& known) {
+             return all.leader_of(known.id()).has_value();
+           });
+  }
+
   void look_at_cluster(Instant now) {
     shard_server::ShardServer& server = shards_.shard_server_;
     const shard_server::MembershipDriver& members = server.members();
@@ -90,7 +110,7 @@ class NodeShards::Here final : public front::ShardPort {
     } else if (members.is_incomplete(server.shards().identity().node)) {
       shards_.readiness_ = Readiness::kCopying;
     } else if (!server.is_ready()) {
-      shards_.readiness_ = Readiness::kLeaders;
+      shards_.readiness_ = loads_outlines() ? Readiness::kOutlines : Readiness::kLeaders;
     } else {
       was_ready_ = was_ready_ || are_former_clients_back(now);
       shards_.readiness_ = was_ready_ ? Readiness::kReady : Readiness::kFormerNode;
@@ -192,6 +212,7 @@ class NodeShards::Here final : public front::ShardPort {
   NodeShards& shards_;
   shard_server::ShardTurn& turn_;
   bool was_ready_ = false;
+  bool says_farewell_ = false;
   Instant former_clients_back_at_ = Instant::min();
   std::size_t said_goodbye_ = 0;  // Number of other fronts that have sent Goodbye.
   std::vector<InboxItem> items_;  // Reused from turn to turn.
@@ -217,8 +238,7 @@ void NodeShards::send(shard_server::ToPeers to_peers) {
   }
 }
 
-void NodeShards::follow(const shard_server::Acquaintances& known) {
-  const membership::Record& record = known.record;
+void NodeShards::follow_on_disk(const membership::Record& record) {
   if (const auto marked = store_.on_disk()->mark_format(record); !marked) {
     log_.error("disk_failed", {{"what", marked.error().text}});
     std::_Exit(os::kExitDisk);
@@ -227,6 +247,23 @@ void NodeShards::follow(const shard_server::Acquaintances& known) {
     log_.error("store_is_replaced",
                {{"detail", replaced_text(store_.on_disk()->directory()).text}});
     std::_Exit(os::kExitUsage);
+  }
+}
+
+void NodeShards::follow(const shard_server::Acquaintances& known) {
+  const membership::Record& record = known.record;
+  if (!identity_.is_edge) {
+    follow_on_disk(record);
+  } else if (record.is_replaced()) {
+    log_.error("edge_dropped",
+               {{"detail", record.is_orphaned
+                               ? "the storage nodes have founded a new cluster. Start this edge "
+                                 "node again; it then joins that one"
+                               : "the cluster has dropped this edge node, because it was silent "
+                                 "for too long or another process has taken its cluster.self. "
+                                 "Start it again; it then joins as a new node"}});
+    // A supervisor restarts a process after this failure, but not after kExitUsage.
+    std::_Exit(is_leaving_ ? os::kExitOk : os::kExitFailure);
   }
   membership_log_.changed(record);
   peers_->follow(known);

@@ -16,6 +16,9 @@ admin::Readiness NodeOperations::readiness() const {
     return health.is_old_copy && health.shards == Readiness::kLeaders ? Readiness::kOldCopy
                                                                       : health.shards;
   }
+  if (health.awaits_access) {
+    return Readiness::kOutlines;
+  }
   if (health.moves_clients) {
     return Readiness::kRebalancing;
   }

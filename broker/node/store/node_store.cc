@@ -145,8 +145,7 @@ NodeStore::NodeStore(std::unique_ptr<Ground> ground, rocks::NodeDirectory direct
       cycle_(*opened_.rows.store, *opened_.markers.file),
       time_(path, ground_->clock, ground_->wall_clock),
       fingerprint_(config::fingerprint_of(plan_, identity().cluster)),
-      nodes_(metrics_.add({MetricKind::kGauge, "godwit_cluster_nodes",
-                           "Nodes that this node's cluster has.", "fingerprint", fingerprint_})) {
+      nodes_(add_node_count(metrics_, fingerprint_)) {
   count_nodes(plan_.is_alone() ? 1 : plan_.members.size());
 }
 
@@ -381,7 +380,7 @@ void NodeStore::look(bool cluster_is_full) {
   time_.keep();
   look_at_space();
   if (std::exchange(cluster_is_full_, cluster_is_full) != cluster_is_full) {
-    tell_cluster_full(cluster_is_full);
+    log_cluster_space(ground_->log, cluster_is_full);
   }
   space_is_low_.store(lacks_space_ || cluster_is_full_, std::memory_order_relaxed);
   if (looks_++ % kLooksPerStats == 0) {
@@ -389,18 +388,6 @@ void NodeStore::look(bool cluster_is_full) {
     opened_.rows.store->tidy(lacks_space_);
     // The start may have released the ballast, and the next full disk will need it again.
     hold_ballast();
-  }
-}
-
-void NodeStore::tell_cluster_full(bool is_full) {
-  if (is_full) {
-    ground_->log.warn(
-        "cluster_space_low",
-        {{"detail",
-          "so many nodes lack space on their disks or are away that publishes at QoS 1 "
-          "and 2 are refused everywhere; the page /cluster says which"}});
-  } else {
-    ground_->log.info("cluster_space_enough");
   }
 }
 

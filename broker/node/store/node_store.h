@@ -78,9 +78,9 @@ class NodeStore final : public ShardStore, public EndKeeper {
   // Saves the node's time and measures the free space. Some calls also update the other metrics and
   // restore a released ballast if there is space. `cluster_is_full` means that no majority of the
   // nodes has space, according to gossip. The service thread calls this once a second.
-  void look(bool cluster_is_full);
+  void look(bool cluster_is_full) override;
   // Sets the number of nodes that the metrics show. Thread: the service thread.
-  void count_nodes(std::size_t count) { nodes_.set(static_cast<std::int64_t>(count)); }
+  void count_nodes(std::size_t count) override { nodes_.set(static_cast<std::int64_t>(count)); }
   // Returns true if less than the reserve is free on this disk. Thread: the service thread.
   [[nodiscard]] bool lacks_space() const { return lacks_space_; }
   // Returns true if this node or the cluster lacks space. Requests that would make the store grow
@@ -109,7 +109,6 @@ class NodeStore final : public ShardStore, public EndKeeper {
   [[nodiscard]] Result<void, Problems> load_member();
   void create(std::uint16_t count);
   void look_at_space();
-  void tell_cluster_full(bool is_full);
   void hold_ballast();
 
   const config::ClusterPlan plan_;

@@ -26,4 +26,20 @@ std::vector<FoundReplica> create_shards(std::uint16_t count, replica::CommitCycl
   return shards;
 }
 
+Metric& add_node_count(MetricSheet& metrics, std::string_view fingerprint) {
+  return metrics.add({MetricKind::kGauge, "godwit_cluster_nodes",
+                      "Nodes that this node's cluster has.", "fingerprint", fingerprint});
+}
+
+void log_cluster_space(const Log& log, bool is_full) {
+  if (is_full) {
+    log.warn("cluster_space_low",
+             {{"detail",
+               "so many nodes lack space on their disks or are away that publishes at QoS 1 "
+               "and 2 are refused everywhere; the page /cluster says which"}});
+  } else {
+    log.info("cluster_space_enough");
+  }
+}
+
 }  // namespace godwit::node

@@ -1,5 +1,6 @@
 // A ShardStore holds the logs and the states of a node's shards: on disk (store/node_store.h), or
 // in memory if `storage.enabled` is false (store/volatile_store.h). The shards work alike on both.
+// An edge node has no shards to store (store/edge_store.h).
 //
 // The node owns it, and it is destroyed after all readers of rows. The owner's thread calls it at
 // the start, except where a method names another thread.
@@ -8,10 +9,12 @@
 #include <atomic>
 #include <cstdint>
 #include <span>
+#include <string_view>
 #include <vector>
 
 #include "base/encoding/siphash.h"
 #include "base/ids.h"
+#include "base/telemetry/log.h"
 #include "base/telemetry/metrics.h"
 #include "broker/config/cluster_plan.h"
 #include "broker/shard_server/members/stored_member.h"
@@ -25,6 +28,11 @@ using shard_server::FoundReplica;
 [[nodiscard]] std::vector<FoundReplica> create_shards(std::uint16_t count,
                                                       replica::CommitCycle& cycle,
                                                       const storage::Batch& beside = {});
+
+// Adds the gauge of `ShardStore::count_nodes`. `fingerprint` must outlive the sheet.
+[[nodiscard]] Metric& add_node_count(MetricSheet& metrics, std::string_view fingerprint);
+// Logs that the disks of the cluster have become full, or have room again.
+void log_cluster_space(const Log& log, bool is_full);
 
 class NodeStore;
 
@@ -52,6 +60,11 @@ class ShardStore {
   [[nodiscard]] virtual const storage::Store& rows() const = 0;
   // Writes on the caller's thread. No commit thread may be running.
   virtual void write(std::span<const replica::CommitWork> works) = 0;
+
+  // The service thread calls these two once a second. `cluster_is_full` says that, by gossip, no
+  // majority has disk space. The metrics show `count`, which is the number of storage nodes.
+  virtual void look(bool /*cluster_is_full*/) {}
+  virtual void count_nodes(std::size_t /*count*/) {}
 
   // The flag is set while requests that would make the store grow are refused (P-6). Thread: any.
   [[nodiscard]] virtual const std::atomic<bool>& space_word() const = 0;

@@ -41,6 +41,17 @@ TEST(ClusterTable, shows_the_page_of_a_version_without_a_meta_group) {
             "b:1      -   -     up     -         21     5\n");
 }
 
+TEST(ClusterTable, lists_edge_nodes_apart_and_a_dead_one_degrades_nothing) {
+  const std::string page = R"({"nodes": [{"address": "a:1", "state": "up"}], "edge_nodes": [
+      {"address": "e:1", "id": 9, "state": "up", "clients": 7, "zone": "z"},
+      {"address": "f:1", "id": 10, "state": "down"}]})";
+  EXPECT_THAT(cluster_table(page).value(),
+              testing::EndsWith("\n\nEDGE NODE  ID  STATE  CLIENTS  ZONE\n"
+                                "e:1        9   up     7        z\n"
+                                "f:1        10  down   0        -\n"));
+  EXPECT_EQ(cluster_verdict(page), os::kExitOk);
+}
+
 TEST(ClusterTable, says_that_a_node_is_alone) {
   EXPECT_THAT(cluster_table(R"({"nodes": []})").value(), testing::StartsWith("This node is alone"));
 }

@@ -92,6 +92,22 @@ TEST_F(ClusterViewTest, counts_the_replicas_of_a_member_and_names_the_shards_tha
   EXPECT_FALSE(third().replicas) << "that report is not the member's";
 }
 
+TEST_F(ClusterViewTest, lists_edge_nodes_and_their_applicants_apart) {
+  const NodeId edge(kFirstEdgeNode);
+  state_->edges.push_back({.id = edge, .address = "e:1"});
+  gossip_.add(edge);
+  gossip_.hear({.node = edge, .version = 1, .clients = 9}, kLater);
+  peers_["d:1"] = {membership::Contact::kReports, {.is_edge = true}};
+  const admin::ClusterFacts facts = page();
+  EXPECT_EQ(facts.nodes.size(), 3U);
+  ASSERT_EQ(facts.edge_nodes.size(), 2U);
+  EXPECT_EQ(facts.edge_nodes[0].node, 4U);
+  EXPECT_EQ(facts.edge_nodes[0].clients, 9U);
+  EXPECT_FALSE(facts.edge_nodes[0].disk);
+  EXPECT_EQ(facts.edge_nodes[1].state, "waits for admission");
+  EXPECT_FALSE(facts.edge_nodes[1].replicas);
+}
+
 TEST_F(ClusterViewTest, numbers_nodes_by_their_places_whatever_their_ids) {
   state_->nodes[0].id = NodeId(5);
   state_->version = 2;

@@ -55,6 +55,16 @@ TEST_F(MembershipLogTest, says_that_a_store_has_remains_instead_of_no_data) {
   EXPECT_THAT(news(), line("event=store_has_remains "));
 }
 
+TEST_F(MembershipLogTest, says_that_edge_nodes_come_and_go) {
+  membership::Record record = record_of(1, false);
+  log_.start(record);
+  record.state->edges.push_back({.id = NodeId(kFirstEdgeNode), .address = "e:1"});
+  log_.changed(record);
+  EXPECT_THAT(news(), line("event=edge_added address=e:1 "));
+  log_.changed(record_of(1, false));
+  EXPECT_THAT(news(), line("event=edge_removed address=e:1 "));
+}
+
 TEST_F(MembershipLogTest, says_that_this_node_is_admitted) {
   log_.changed(record_of(4, true));
   EXPECT_THAT(news(), line("event=node_admitted id=4 "));

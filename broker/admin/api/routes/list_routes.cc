@@ -1,4 +1,4 @@
-// These routes list clients, sessions, subscribers, shared groups and queues. Every node has a
+// These routes list clients, sessions, subscribers, shared groups and queues. A storage node has a
 // replica of every shard, so only connections have to be asked of other nodes.
 #include <algorithm>
 #include <map>
@@ -287,21 +287,24 @@ std::vector<Route> routes_that_list_clients() {
        .columns = "client_id user node absent_seconds expires_in_seconds subscriptions "
                   "queue.messages queue.bytes",
        .handler = &kHandler<list_sessions>,
-       .is_continued = true},
+       .is_continued = true,
+       .needs_storage = true},
       {.method = "GET",
        .path = "queues",
        .command = "queues list",
        .summary = "List the longest queues",
        .parameters = {kRankedParameter},
        .columns = "client_id connected messages bytes dropped",
-       .handler = &kHandler<list_backlogs<false>>},
+       .handler = &kHandler<list_backlogs<false>>,
+       .needs_storage = true},
       {.method = "GET",
        .path = "slow-subscribers",
        .command = "clients slow",
        .summary = "List the connected clients that are furthest behind",
        .parameters = {kRankedParameter},
        .columns = "client_id messages bytes unsent_bytes dropped",
-       .handler = &kHandler<list_backlogs<true>>},
+       .handler = &kHandler<list_backlogs<true>>,
+       .needs_storage = true},
   };
 }
 
@@ -318,14 +321,16 @@ std::vector<Route> list_routes() {
                                 kCursorParameter},
                  .columns = "client_id connected filter qos",
                  .handler = &kHandler<list_subscribers>,
-                 .is_continued = true});
+                 .is_continued = true,
+                 .needs_storage = true});
   all.push_back({.method = "GET",
                  .path = "groups",
                  .command = "groups list",
                  .summary = "List the shared groups, and what waits for them",
                  .parameters = {kLimitParameter, kCursorParameter},
                  .columns = "filter members connected waiting_messages waiting_bytes first_members",
-                 .handler = &kHandler<list_groups>});
+                 .handler = &kHandler<list_groups>,
+                 .needs_storage = true});
   all.push_back({.method = "GET",
                  .path = "groups/members",
                  .command = "groups members",
@@ -335,7 +340,8 @@ std::vector<Route> list_routes() {
                                 kCursorParameter},
                  .columns = "client_id connected qos",
                  .handler = &kHandler<list_members>,
-                 .is_continued = true});
+                 .is_continued = true,
+                 .needs_storage = true});
   return all;
 }
 

@@ -145,7 +145,8 @@ std::vector<Route> message_routes() {
                                 kExpiryParameter,
                                 {"publisher", Kind::kText, "The client id of its publisher"},
                                 {"publisher_user", Kind::kText, "The user name of its publisher"}},
-                 .handler = &kHandler<explain_message>});
+                 .handler = &kHandler<explain_message>,
+                 .needs_storage = true});
   return all;
 }
 

@@ -1,5 +1,6 @@
 // These routes show and change nodes: their health, configuration and logs, the cluster, and
 // backups.
+#include "base/encoding/edge_ids.h"
 #include "broker/admin/api/call.h"
 #include "broker/admin/cluster_page.h"
 
@@ -220,7 +221,7 @@ Outcome<std::uint64_t> own_backup(const Call& call) {
   const std::uint64_t id = call.long_number("id");
   Problem elsewhere{kRefused, "no member of the cluster has begun that backup"};
   for (const Member& member : call.host().members()) {
-    if (id - first_backup_id_of(member) >= kBackupIdsOfNode) {
+    if (is_edge(member.id) || id - first_backup_id_of(member) >= kBackupIdsOfNode) {
       continue;
     }
     if (member.is_self) {
@@ -291,7 +292,8 @@ std::vector<Route> health_routes() {
        .command = "shards",
        .summary = "List the shards with their leaders and voters, as this node knows them",
        .columns = "shard leader term applied sessions queued_messages voters",
-       .handler = &kHandler<list_shards>},
+       .handler = &kHandler<list_shards>,
+       .needs_storage = true},
       {.method = "GET",
        .path = "cluster",
        .summary = "Show the members and their replicas, as /cluster does",
@@ -361,7 +363,8 @@ std::vector<Route> long_work_routes() {
        .summary = "Begin to take a node out of the cluster for good",
        .parameters = {{"name", kText, "Its address, its host, or the first label of that", true},
                       {"to_one", kFlag, "Agree to fewer than three nodes"}},
-       .handler = &kHandler<remove_node>},
+       .handler = &kHandler<remove_node>,
+       .needs_storage = true},
       {.method = "POST",
        .path = "cluster/rebalance",
        .role = Role::kSteer,
@@ -375,12 +378,14 @@ std::vector<Route> long_work_routes() {
        .path = "cluster/raise-level",
        .role = Role::kAll,
        .summary = "Raise the feature level, after which no earlier version starts with the data",
-       .handler = &kHandler<raise_feature_level>},
+       .handler = &kHandler<raise_feature_level>,
+       .needs_storage = true},
       {.method = "POST",
        .path = "backups",
        .role = Role::kAll,
        .summary = "Begin a backup, which any node continues",
-       .handler = &kHandler<begin_backup>},
+       .handler = &kHandler<begin_backup>,
+       .needs_storage = true},
       {.method = "POST",
        .path = "backups/{id}/next",
        .role = Role::kAll,

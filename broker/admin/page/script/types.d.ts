@@ -30,6 +30,7 @@ interface Survey {
   time_ms: number;
   nodes: Api.Page<Api.Node>;
   members: Api.Member[];
+  edges: Api.Member[];
   shards: Api.Shard[];
   /** The configuration of each node that has answered, as TOML. */
   configs: string[];

@@ -102,6 +102,21 @@ function node_table(survey) {
 }
 
 /** @param {Survey} survey */
+function edge_table({edges, nodes}) {
+  const rows = edges.map((member) =>
+    ({member, node: nodes.items.find((one) => one.node === member.address)}));
+  return rows.length > 0 && short_table('Edge nodes', [
+    {title: 'Edge node', class: 'address', cell: ({member}) =>
+      [member.address, member.zone && ` (${member.zone})`]},
+    {title: 'State', cell: ({member, node}) => badge(...state_of(member, node))},
+    {title: 'Clients', class: 'number', cell: ({node}) => count(node?.connections)},
+    {title: 'Up for', class: 'number wide', cell: ({node}) =>
+      (node ? duration(node.uptime_seconds) : '–')},
+    {title: 'Version', class: 'number wide', cell: ({node}) => node?.version ?? '–'},
+  ], rows);
+}
+
+/** @param {Survey} survey */
 function shard_table(survey) {
   const members = members_of(survey);
   const position = (/** @type {string} */ address) =>

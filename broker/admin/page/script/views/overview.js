@@ -10,7 +10,8 @@ const queues_link = () => el('a', {href: '#/queues'}, 'Show the longest queues')
  */
 const kAdvice = {
   node_away: () => ['Start it, or mend the network. If its disk is lost, start it with an empty ',
-    'directory. If it is gone for good, use ', code('godwit cluster remove'), '.'],
+    'directory. If it is gone for good, use ', code('godwit cluster remove'), '.',
+    ' An edge node leaves the list by itself.'],
   not_ready: () => 'That passes if it starts or copies. If it lasts, look at the other nodes.',
   disk_space_low: queues_link,
   messages_dropped: () =>
@@ -34,16 +35,18 @@ async function take_survey(configs) {
   const nodes = await api('GET', 'nodes');
   const time_ms = Date.now();
   // These come second, as the first answer is late when a node has just fallen silent.
-  const members = (await api('GET', 'cluster')).nodes;
+  const {nodes: members, edge_nodes: edges = []} = await api('GET', 'cluster');
   const shards = (await api('GET', 'shards')).items;
   // What the promise depends on changes only when a node starts.
   for (const {node, uptime_seconds} of nodes.items) {
+    if (edges.some((/** @type {Api.Member} */ one) => one.address === node)) continue;
     const started_ms = time_ms - 1000 * uptime_seconds;
     if (Math.abs(started_ms - (configs.get(node)?.started_ms ?? 0)) > kOverviewPauseMs) {
       configs.set(node, {started_ms, toml: (await api('GET', 'config', {node})).toml});
     }
   }
-  return {time_ms, nodes, members, shards, configs: [...configs.values()].map((one) => one.toml)};
+  return {time_ms, nodes, members, edges, shards,
+    configs: [...configs.values()].map((one) => one.toml)};
 }
 
 /** @param {Survey} survey */
@@ -108,7 +111,7 @@ function overview_view({signal}) {
     patch(verdict, banner(verdict_of(survey)));
     patch(alarms, alarm_list(alarms_of(survey)));
     patch(picture, cluster_picture(survey));
-    patch(figures, totals(survey), node_table(survey), note(
+    patch(figures, totals(survey), node_table(survey), edge_table(survey), note(
       alarms_of(survey).length === 0 && 'No alarm is in force. ',
       survey.members.length > 0 && `This is the cluster as ${account.me?.node} sees it. `,
       survey.nodes.missing.length > 0 && 'Rates and connections lack the nodes that are away.'));
