@@ -60,6 +60,48 @@ cluster:
   # Confirms that all nodes but the first are removed, so that `replicaCount` may fall to 1.
   othersRemoved: false
 
+edge:
+  # Adds a Deployment of [edge nodes](#edge-nodes), which hold connections and have no disk.
+  enabled: false
+  # Their number, unless the autoscaler sets it. A cluster admits 32, and a rollout needs room.
+  # @schema {minimum: 0, maximum: 30}
+  replicaCount: 2
+  # Lets the Service send clients only to edge nodes. Otherwise it sends them to all nodes.
+  takesAllClients: false
+  # The resources of an edge node. Empty: those of `resources`.
+  # @schema resources
+  resources: {}
+  # The labels of the machines on which edge nodes may run. Empty: those of `nodeSelector`.
+  # @schema texts
+  nodeSelector: {}
+  # Their tolerations. Empty: those of `tolerations`.
+  tolerations: []
+  # Variables that only edge nodes get, after those of `extraEnv`.
+  extraEnv: []
+  autoscaling:
+    # Makes a HorizontalPodAutoscaler. It needs `godwit_connections` in the custom metrics API.
+    enabled: false
+    # The least number of edge nodes.
+    # @schema {minimum: 1, maximum: 30}
+    minReplicas: 2
+    # The largest number.
+    # @schema {minimum: 1, maximum: 30}
+    maxReplicas: 10
+    # The mean number of connections that an edge node should have.
+    # @schema {minimum: 1}
+    connectionsPerPod: 20000
+    # How fast it scales. By default pods go one by one, because their clients have to reconnect.
+    behavior:
+      scaleDown:
+        stabilizationWindowSeconds: 600
+        policies: [{type: Pods, value: 1, periodSeconds: 120}]
+  podDisruptionBudget:
+    # Makes a PodDisruptionBudget for the edge nodes.
+    enabled: true
+    # How many of them may be evicted at a time.
+    # @schema {minimum: 0}
+    maxUnavailable: 1
+
 # Refuses a named Secret that is missing or lacks a key. Turn it off if the Secret is made later.
 checkSecrets: true
 

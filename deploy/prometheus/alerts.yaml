@@ -5,6 +5,8 @@
 # version 0.1.0 have no fingerprint and are grouped by the target labels alone, so upgrade all nodes of a cluster before
 # you load these rules.
 #
+# Edge nodes come and go, so no rule misses one, and none stands in for a storage node.
+#
 # Rules about counters that rise steadily look at the last two samples (irate), so that they end with their cause at any
 # scrape interval. Where events come in bursts, `for` is longer than the range, so that a single burst rings no alert.
 groups:
@@ -13,9 +15,11 @@ groups:
       - alert: GodwitDown
         expr: |
           (
-              group by (job, namespace, cluster, fingerprint) (last_over_time(godwit_cluster_nodes[1d]))
+              group by (job, namespace, cluster, fingerprint) (
+                last_over_time(godwit_cluster_nodes[1d]) unless ignoring (fingerprint) last_over_time(godwit_node_is_edge[1d]) == 1
+              )
             unless
-              group by (job, namespace, cluster, fingerprint) (godwit_cluster_nodes)
+              group by (job, namespace, cluster, fingerprint) (godwit_cluster_nodes unless ignoring (fingerprint) godwit_node_is_edge == 1)
           )
           or on (job, namespace, cluster) (
               group by (job, namespace, cluster) (last_over_time(godwit_shards[1d]))
@@ -26,19 +30,19 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "No node answers: {{ $labels.job }} {{ $labels.fingerprint }}"
+          summary: "No storage node answers: {{ $labels.job }} {{ $labels.fingerprint }}"
           action: "No client is served, or nobody scrapes port 9883. Look at the nodes' logs; two have to run. If you have removed this cluster, silence the alert for a day."
       - alert: GodwitNodeDown
         # A node without a store has no godwit_cluster_nodes either, but it is alone and has no godwit_peers_up.
         expr: |
-          count by (job, namespace, cluster, fingerprint) (godwit_cluster_nodes)
-            < max by (job, namespace, cluster, fingerprint) (godwit_cluster_nodes)
+          count by (job, namespace, cluster, fingerprint) (godwit_cluster_nodes unless ignoring (fingerprint) godwit_node_is_edge == 1)
+            < max by (job, namespace, cluster, fingerprint) (godwit_cluster_nodes unless ignoring (fingerprint) godwit_node_is_edge == 1)
           or
           count by (job, namespace, cluster) (godwit_peers_up unless ignoring (fingerprint) godwit_cluster_nodes) < 3
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} nodes answer, and the cluster has more: {{ $labels.job }} {{ $labels.fingerprint }}"
+          summary: "{{ $value }} storage nodes answer, and the cluster has more: {{ $labels.job }} {{ $labels.fingerprint }}"
           action: "Clients go on with the others. Bring it back before another one fails. If it is gone for good, run `godwit cluster remove`."
       - alert: GodwitShardsWithoutLeader
         expr: |
@@ -82,11 +86,13 @@ groups:
         expr: |
           godwit_peers_up < ignoring (fingerprint) (godwit_cluster_nodes - 1)
           or
+          (godwit_peers_up < ignoring (fingerprint) godwit_cluster_nodes and godwit_node_is_edge == 1)
+          or
           (godwit_peers_up < 2 unless ignoring (fingerprint) godwit_cluster_nodes)
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} reaches only {{ $value }} other nodes"
+          summary: "{{ $labels.instance }} reaches only {{ $value }} other storage nodes"
           action: "Look at the other nodes and the network between them; the log says peer_unreachable and why."
       - alert: GodwitNodeRefused
         expr: godwit_peers_refusing > 0
@@ -103,7 +109,8 @@ groups:
           summary: "{{ $labels.instance }} refuses another node: {{ $labels.reason }}"
           action: "The line peer_refused in its log says what to do."
       - alert: GodwitClusterWaits
-        expr: godwit_cluster_waiting == 1
+        # An edge node that waits holds up only itself, and GodwitNodeNotReady says so.
+        expr: godwit_cluster_waiting{reason!~"edges_full|low_level|storage_address"} == 1
         for: 2m
         labels: {severity: critical}
         annotations:

@@ -1,5 +1,6 @@
 """As much of an API server as a dry run of Helm and the chart's Jobs need, on a loopback port."""
 
+import base64
 import http.server
 import json
 import pathlib
@@ -16,7 +17,7 @@ TOKEN = "a-token"
 RESOURCES = {
     "v1": {"configmaps": "ConfigMap", "secrets": "Secret", "serviceaccounts": "ServiceAccount",
            "services": "Service"},
-    "apps/v1": {"statefulsets": "StatefulSet"},
+    "apps/v1": {"deployments": "Deployment", "statefulsets": "StatefulSet"},
     "networking.k8s.io/v1": {"networkpolicies": "NetworkPolicy"},
     "policy/v1": {"poddisruptionbudgets": "PodDisruptionBudget"},
 }
@@ -102,7 +103,8 @@ class ApiStandIn(http.server.ThreadingHTTPServer):
     def find(self, path: str):
         secret = self.secrets.get(path.removeprefix(f"{SECRETS}/"))
         if secret is not None:
-            return {"apiVersion": "v1", "kind": "Secret", "data": dict.fromkeys(secret, "")}
+            data = {key: base64.b64encode(text.encode()).decode() for key, text in secret.items()}
+            return {"apiVersion": "v1", "kind": "Secret", "data": data}
         return self._answers.get(path)
 
     def hold(self, manifest: Manifest):

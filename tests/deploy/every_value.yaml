@@ -6,6 +6,10 @@ image: {registry: "registry.example:5000", tag: "1.10", pullSecrets: ["no"]}
 auth: {existingSecret: "123", rules: "# A comment: with a colon\n"}
 admin: {existingSecret: "true"}
 cluster: {existingSecret: "null"}
+edge:
+  enabled: true
+  nodeSelector: {public: "true"}
+  autoscaling: {enabled: true, connectionsPerPod: 1000000}
 config:
   listener:
     tls: {client_certificates: optional}

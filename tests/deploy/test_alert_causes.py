@@ -241,6 +241,16 @@ class Causes(WatchedCluster):
         self.expect_warning("godwit-cluster: Signs of lost data")
         self.expect_alert("GodwitLaneLost", witness)
 
+    def test_an_edge_node_rings_nothing_and_hides_no_dead_node(self):
+        self.start_well()
+        self.start_edge()
+        self.expect_silence()
+        self.nodes[2].kill()
+        self.expect_alert("GodwitNodeDown")
+        self.expect_alert("GodwitNodesCutOff", self.nodes[-1])
+        self.expect_warning("godwit-cluster: Nodes away")
+        self.expect_warning("godwit: Nodes ready")
+
 
 class Coverage(unittest.TestCase):
     def test_every_alert_has_a_cause_here(self):

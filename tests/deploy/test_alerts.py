@@ -64,6 +64,13 @@ class Fleet:
             self._jobs[f"{name}{number}"] = job
         return self
 
+    def add_edges(self, name, *instances):
+        for instance in instances:
+            self.nodes[instance] = {**self.nodes[f"{name}1"], "godwit_node_is_edge": 1,
+                                    "godwit_shards_led": 0, "godwit_peers_up": 3}
+            self._jobs[instance] = self._jobs[f"{name}1"]
+        return self
+
     def lose(self, minute, *instances):
         self._gone_at.update(dict.fromkeys(instances, minute))
 
@@ -151,6 +158,17 @@ class Alerts(unittest.TestCase):
             fleet.nodes[name]["godwit_cluster_nodes fingerprint=a"] = during(0, 8, 5, otherwise=3)
         cut_off = [f"NodesCutOff job=godwit instance=a{number}" for number in (1, 2, 3)]
         self.expect(fleet, {3.5: [], 6: ["NodeDown job=godwit fingerprint=a", *cut_off], 9: []})
+
+    def test_edge_nodes_go_in_silence_and_stand_in_for_no_storage_node(self):
+        fleet = Fleet().add("a", leads=(32, 32, 0)).add_edges("a", "e1", "e2")
+        fleet.nodes["a1"]["godwit_cluster_waiting reason=edges_full"] = during(0, 5, 1)
+        fleet.lose(1, "e1")
+        fleet.nodes["e2"]["godwit_peers_up"] = during(5, 8, 2, otherwise=3)
+        fleet.lose(8, "a3")
+        fleet.lose(12, "a1", "a2")
+        whole = "job=godwit fingerprint=a"
+        self.expect(fleet, {4: [], 7: ["NodesCutOff job=godwit instance=e2"], 11: [f"NodeDown {whole}"],
+                            15: [f"Down {whole}", f"ShardsWithoutLeader {whole}"]})
 
     def test_two_nodes_ring_after_half_an_hour(self):
         fleet = Fleet().add("a", leads=(64, 0)).add("alone", leads=[64])

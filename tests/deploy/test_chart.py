@@ -106,17 +106,18 @@ class Rendering(unittest.TestCase):
 
     def test_the_values_of_the_first_chart_are_enough(self):
         """`--reuse-values` has no others."""
-        manifest = helm.render("{rolloutGuard: null, updateStrategy: null, statefulSetAnnotations: null,"
+        manifest = helm.render("{edge: null, rolloutGuard: null, updateStrategy: null, statefulSetAnnotations: null,"
                                " service: {type: LoadBalancer, loadBalancerIP: null, externalIPs: null}}")
         self.assertIn({"name": "WAIT_SECONDS", "value": "90"}, next(below(manifest.find("Job", "godwit-guard"), "env")))
 
     def test_addresses_strategy_and_annotations_reach_only_their_objects(self):
         manifest = helm.render(EVERY_VALUE)
+        others = [one for one in manifest.documents if one["kind"] != "Deployment"]  # It has its own strategy.
         service = manifest.find("Service", "godwit")["spec"]
         for place, key, value in ((service, "loadBalancerIP", "192.0.2.1"), (service, "externalIPs", ["192.0.2.2"]),
                                   (manifest.set["spec"]["updateStrategy"], "rollingUpdate", {"partition": 2}),
                                   (manifest.set["metadata"]["annotations"], "reload", "true")):
-            self.assertEqual([place[key], *below(manifest.documents, key)], [value, value])
+            self.assertEqual([place[key], *below(others, key)], [value, value])
 
     def test_no_pod_asks_for_an_id_on_openshift(self):
         text = helm.run("template", chart.CHART, values=(chart.CHART / "examples" / "openshift.yaml").read_text())

@@ -71,7 +71,7 @@ class WatchedCluster(MembersTest):
 
     @classmethod
     def setUpClass(cls):
-        cls._ports = {name: [Ports(*reserve_ports(3)) for _ in range(NODES)]
+        cls._ports = {name: [Ports(*reserve_ports(3)) for _ in range(NODES + 1)]  # The last is for an edge node.
                       for name in unittest.defaultTestLoader.getTestCaseNames(cls)}
         jobs = {name: [f"{HOST}:{one.http}" for one in ports] for name, ports in cls._ports.items()}
         folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="godwit-prometheus-")))
@@ -84,7 +84,8 @@ class WatchedCluster(MembersTest):
         self.job = self._testMethodName
         self._programs = []
         self.folder = self.new_folder()
-        self.nodes = LocalCluster(program(), self.folder, self._ports[self.job], SMALL).nodes
+        self._cluster = LocalCluster(program(), self.folder, self._ports[self.job][:NODES], SMALL)
+        self.nodes = list(self._cluster.nodes)
         for node in self.nodes:
             self.configure(self._watch(node), SETTINGS)
 
@@ -115,6 +116,12 @@ class WatchedCluster(MembersTest):
         self.until(lambda: self.ask('sum(godwit_ready{job="$job"}) == 3 and on () '
                                     'rate(godwit_publish_sent_total{instance="$node", qos="1"}[1m]) > 0', second),
                    "scrapes under load")
+
+    def start_edge(self):
+        edge = self._watch(self._cluster.add_edge(self._ports[self.job][NODES]))
+        edge.start()
+        self.wait_until_ready(edge)
+        self.nodes.append(edge)
 
     def launch(self, node, command, *flags):
         """Runs a client program at the node until the end of the test."""

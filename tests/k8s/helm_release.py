@@ -6,7 +6,7 @@ import urllib.request
 
 from k8s.kube.api import Object, is_ready
 from k8s.kube.cluster import Cluster
-from k8s.kube.processes import run, wait_until
+from k8s.kube.processes import Failed, run, wait_until
 from source_tree import TOP
 
 CHART = TOP / "deploy" / "helm"
@@ -57,8 +57,15 @@ class Release:
         return self.kubectl("exec", f"{self.name}-{ordinal}", "--", "godwit", *words)
 
     def pods(self) -> list[Object]:
-        """Returns the pods of the nodes in the order of their names."""
+        """Returns the pods of the storage nodes in the order of their names."""
         return self.cluster.api.items(f"/api/v1/namespaces/{self.namespace}/pods", f"app={self.name}")
+
+    def edge_pods(self) -> list[Object]:
+        return self.cluster.api.items(f"/api/v1/namespaces/{self.namespace}/pods", f"app={self.name}.edge")
+
+    def wait_for_edges(self, count: int) -> None:
+        """Waits until the Deployment has so many pods, and all are ready."""
+        wait_until(lambda: list(map(is_ready, self.edge_pods())) == [True] * count, f"{count} ready edge nodes")
 
     def wait_until_ready(self, count: int = 3, without: list[Object] | None = None) -> None:
         """Waits until there are so many pods, all are ready, and those of `without` are gone."""
@@ -68,9 +75,15 @@ class Release:
 
         wait_until(holds, f"{count} ready pods in {self.namespace}", seconds=300)
 
-    def members(self) -> list[Object]:
-        """Returns the members as the first pod sees them."""
-        return json.loads(page_of(self.pods()[0], "/cluster") or "{}").get("nodes", [])
+    def members(self, kind: str = "nodes") -> list[Object]:
+        """Returns the members, or the `edge_nodes`, as the first pod sees them."""
+        return json.loads(page_of(self.pods()[0], "/cluster") or "{}").get(kind, [])
+
+    def expect_no_crash(self) -> None:
+        for pod in self.pods() + self.edge_pods():
+            for container in pod["status"]["containerStatuses"]:
+                if container["restartCount"]:
+                    raise Failed(f"the kubelet has restarted {pod['metadata']['name']}: {container['lastState']}")
 
     def describe(self) -> str:
         """Returns the events and logs that explain a failure."""

@@ -14,6 +14,8 @@ from k8s.kube.api import Object
 from k8s.kube.processes import Failed, run, wait_until
 
 PARTITION_SECONDS = 60
+# An edge node that only fell silent would stay a member for a minute.
+EDGE_LEAVES_SECONDS = 20
 
 
 @dataclasses.dataclass
@@ -65,6 +67,20 @@ def scale(scene: Scene) -> None:
     wait_until(lambda: len(release.members()) == 3, "three members")
     if ids_of(release.pods()) != ids_of(scene.pods):
         raise Failed("scaling has restarted a pod")
+
+
+def scale_edges(scene: Scene) -> None:
+    """Does what an autoscaler does."""
+    release = scene.release
+    for count in (4, 1):
+        release.kubectl("scale", "deployment", f"{release.name}-edge", f"--replicas={count}")
+        release.wait_for_edges(count)
+        wait_until(lambda: len(release.members("edge_nodes")) == count, f"{count} edge nodes to be members",
+                   EDGE_LEAVES_SECONDS)
+        wait_until(lambda: sum(one["clients"] > 0 for one in release.members("edge_nodes")) == count,
+                   f"clients at {count} edge nodes")
+        release.expect_no_crash()
+    release.godwit(0, "ctl", "nodes")  # It fails unless the edge node answers too.
 
 
 def restart(scene: Scene) -> None:
@@ -124,6 +140,7 @@ class Story:
     has_one_victim: bool = False
     seconds_max: float = float("inf")
     image: str = CURRENT  # The release is installed with this image.
+    edges: int = 0  # It has so many edge nodes, which get half of the connections.
 
 
 def shape(name: str, told: str, ways: list[tuple[int, int]], has_one_victim: bool = False) -> Story:
@@ -136,6 +153,7 @@ STORIES = [
           seconds_max=30),
     Story("volume", "volume", "A pod and its volume are deleted", delete_volume, has_one_victim=True),
     Story("scale", "scale", "3 → 5 → 3 by `helm upgrade`, with the removal that its notes print", scale),
+    Story("edge", "edge", "1 → 4 → 1 edge nodes by `kubectl scale`", scale_edges, edges=1),
     Story("rollout", "restart", "`kubectl rollout restart`", restart),
     Story("rollout", "upgrade", "`helm upgrade` from version 0.1.0, and `helm rollback`", upgrade,
           image=PREVIOUS),

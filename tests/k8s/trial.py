@@ -17,6 +17,7 @@ PODS_MAX = 5
 # The judge would count a message as lost that a full queue has dropped.
 VALUES = {"auth.existingSecret": "users", "config.access.allow_anonymous": True,
           "config.limits.queue_messages_max": 10_000_000, "config.limits.queue_bytes_max": "4 GiB"}
+WITH_EDGES = {"edge.enabled": True, "edge.takesAllClients": True, "service.type": "NodePort"}
 
 
 @dataclasses.dataclass
@@ -44,7 +45,8 @@ class Trial:
         try:
             release.kubectl("create", "secret", "generic", "users", "--from-file",
                             user_file(programs.godwit, folder))
-            release.install(VALUES | {"image.tag": self.story.image})
+            edges = WITH_EDGES | {"edge.replicaCount": self.story.edges} if self.story.edges else {}
+            release.install(VALUES | edges | {"image.tag": self.story.image})
             self._play(release, programs.checker, folder / "history")
             self._judge(Judgement(str(programs.checker), folder / "history"))
         except (Failed, CrowdFailed) as error:
@@ -59,10 +61,12 @@ class Trial:
         chance = random.Random(self.seed)
         ports = [expose(release, ordinal) for ordinal in range(PODS_MAX)]
         release.wait_until_ready()
-        with Crowd(str(checker), history, ports[:3], seed=self.seed, rate=self.rate, readers="few",
+        release.wait_for_edges(self.story.edges)
+        to_edges = [port_of_clients(release)] * 3 if self.story.edges else []
+        with Crowd(str(checker), history, ports[:3] + to_edges, seed=self.seed, rate=self.rate, readers="few",
                    thief=THIEF) as crowd:
             def serve_at(count: int) -> None:
-                crowd.tell(" ".join(["ports", *map(str, ports[:count])]))
+                crowd.tell(" ".join(["ports", *map(str, ports[:count] + to_edges)]))
 
             while len(self.seconds) < self.times:
                 time.sleep(chance.uniform(*CALM_SECONDS))
@@ -77,7 +81,7 @@ class Trial:
                 crowd.tell("healed")
                 crowd.tell("calm")
                 release.wait_until_ready()
-                expect_no_crash(release)
+                release.expect_no_crash()
             crowd.finish()
 
     def _judge(self, judgement: Judgement) -> None:
@@ -96,8 +100,7 @@ def expose(release: Release, ordinal: int) -> int:
     return service["spec"]["ports"][0]["nodePort"]
 
 
-def expect_no_crash(release: Release) -> None:
-    for pod in release.pods():
-        for container in pod["status"]["containerStatuses"]:
-            if container["restartCount"]:
-                raise Failed(f"the kubelet has restarted {pod['metadata']['name']}: {container['lastState']}")
+def port_of_clients(release: Release) -> int:
+    """Returns a port on loopback that leads to the chart's Service."""
+    service = release.cluster.api.get(f"/api/v1/namespaces/{release.namespace}/services/{release.name}")
+    return service["spec"]["ports"][0]["nodePort"]

@@ -4,10 +4,10 @@ help: Is every acknowledged message on a majority of the disks, and may a node f
 
 tiles:
   - title: Nodes away
-    help: Members that Prometheus does not reach. Bring them back, or run `godwit cluster remove` for one that is gone for good.
+    help: Storage nodes that Prometheus does not reach. Bring them back, or run `godwit cluster remove` for one that is gone for good.
     query: >
       sum(max by (job, namespace, cluster, fingerprint) (godwit_cluster_nodes)
-      - count by (job, namespace, cluster, fingerprint) (godwit_cluster_nodes))
+      - count by (job, namespace, cluster, fingerprint) (godwit_cluster_nodes unless ignoring (fingerprint) godwit_node_is_edge == 1))
     all_nodes: true
     colors: {0: green, 1: orange, 2: red}
   - title: Leaderless shards
@@ -28,8 +28,8 @@ tiles:
     colors: {0: orange, 3: green}
     empty: no cluster answers
   - title: Links down
-    help: Directions in which a running node cannot send to another member. `peer_unreachable` in its log says why.
-    query: clamp_min(sum(godwit_cluster_nodes - 1) - (sum(godwit_peers_up) or vector(0)), 0)
+    help: Directions in which a running node cannot send to a storage node. `peer_unreachable` in its log says why.
+    query: clamp_min(sum(godwit_cluster_nodes - 1) + (sum(godwit_node_is_edge) or vector(0)) - (sum(godwit_peers_up) or vector(0)), 0)
     all_nodes: true
     colors: {0: green, 1: orange}
   - title: Changes that wait
@@ -112,8 +112,8 @@ rows:
         "{{instance}} votes moved": rate(godwit_cluster_vote_changes_total[$__rate_interval])
 
   Between nodes:
-    - title: Other nodes reached
-      help: Each node should reach all others. `peer_unreachable` in its log says why it does not.
+    - title: Storage nodes reached
+      help: Each node should reach all storage nodes but itself. `peer_unreachable` in its log says why it does not.
       lines:
         "{{instance}}": godwit_peers_up
     - title: Traffic
@@ -142,6 +142,27 @@ rows:
       sparse: true
       lines:
         "{{instance}}": rate(godwit_messages_relayed_total[$__rate_interval])
+
+  Edge nodes:
+    - title: Edge nodes
+      help: An edge node is ready when it has the outlines of all shards. One that has died stays a member for a minute.
+      all_nodes: true
+      lines:
+        members: sum(max by (job, namespace, cluster, fingerprint) (0 * godwit_cluster_nodes + ignoring (fingerprint) group_left () godwit_cluster_edge_nodes))
+        running: sum(godwit_node_is_edge)
+        ready: sum(godwit_node_is_edge * godwit_ready)
+    - title: Connections by kind of node
+      help: Clients stay where they are, so a new edge node gets only those that connect later.
+      stacked: true
+      lines:
+        edge nodes: sum(godwit_connections * godwit_node_is_edge)
+        storage nodes: sum(godwit_connections unless godwit_node_is_edge == 1)
+    - title: Whole outlines sent
+      help: An edge node gets one for each shard when it starts. At other times it has fallen far behind; look at its CPU time and at the network.
+      unit: rate
+      sparse: true
+      lines:
+        "{{instance}}": rate(godwit_outlines_sent_total[$__rate_interval])
 
   Upgrades and rebalances:
     - title: Versions

@@ -8,8 +8,8 @@ tiles:
     query: count(ALERTS{alertname=~"Godwit.+", alertstate="firing", job=~"$job|"}) or vector(0)
     colors: {0: green, 1: red}
   - title: Nodes ready
-    help: The share of the members that take clients. Below 100 %, the cluster dashboard says which node does not, and why.
-    query: sum(godwit_ready) / sum(max by (job, namespace, cluster, fingerprint) (godwit_cluster_nodes)) or avg(godwit_ready)
+    help: The share of the storage nodes that take clients. Below 100 %, the cluster dashboard says which node does not, and why.
+    query: sum(godwit_ready unless godwit_node_is_edge == 1) / sum(max by (job, namespace, cluster, fingerprint) (godwit_cluster_nodes)) or avg(godwit_ready)
     all_nodes: true
     unit: percentunit
     colors: {0: red, 0.51: orange, 1: green}

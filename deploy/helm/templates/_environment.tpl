@@ -62,8 +62,15 @@ pod.
 {{- define "godwit.clusterEnvironment" -}}
 {{- $secrets := include "godwit.secrets" . | fromYaml }}
 {{- $founders := slice (include "godwit.nodeHosts" . | fromYamlArray) 0 3 }}
+{{- $domain := include "godwit.name" (list . "nodes") }}
+{{- if .isEdge }}
+{{- $domain = include "godwit.edgeDomain" . }}
+- {name: GODWIT_CLUSTER__ROLE, value: edge}
+- name: POD_IP
+  valueFrom: {fieldRef: {fieldPath: status.podIP}}
+{{- end }}
 - name: GODWIT_CLUSTER__SELF
-  value: "$(POD_NAME).{{ include "godwit.name" (list . "nodes") }}:7000"
+  value: "$(POD_NAME).{{ $domain }}:7000"
 - name: GODWIT_CLUSTER__MEMBERS
   value: "{{ join ":7000 " $founders }}:7000"
 - name: GODWIT_CLUSTER__ID

@@ -1,9 +1,14 @@
 {{/*
-The label that selects the nodes, which no other pod has. The selector of a StatefulSet is
+The label that selects the storage nodes, which no other pod has. The selector of a StatefulSet is
 immutable, so changing this would break every upgrade.
 */}}
 {{- define "godwit.selector" -}}
 app: {{ include "godwit.fullname" . | quote }}
+{{- end -}}
+
+{{/* The label of the kind of node whose pod is being rendered. */}}
+{{- define "godwit.ownSelector" -}}
+  {{- include (empty .isEdge | ternary "godwit.selector" "godwit.edgeSelector") . -}}
 {{- end -}}
 
 {{/*
@@ -17,7 +22,7 @@ a new chart alone restarts no pod.
       "app.kubernetes.io/component" (.component | default "broker")
       "app.kubernetes.io/part-of" "godwit" -}}
   {{- if not (has .component (list "guard" "keygen" "test")) -}}
-    {{- $own = merge $own (include "godwit.selector" .root | fromYaml) -}}
+    {{- $own = merge $own (include "godwit.ownSelector" .root | fromYaml) -}}
   {{- end -}}
   {{- merge $own (.labels | default dict) (.root.Values.commonLabels | default dict) | toYaml -}}
 {{- end -}}

@@ -1,4 +1,4 @@
-{{/* The template of the nodes' pods. */}}
+{{/* The template of the nodes' pods. The context of an edge node has `isEdge`. */}}
 {{- define "godwit.nodePod" -}}
 {{- $annotations := dict "checksum/config" (include "godwit.configFiles" . | sha256sum) }}
 {{- if not (or .Values.metrics.serviceMonitor.enabled .Values.metrics.podMonitor.enabled) }}
@@ -20,6 +20,9 @@ spec:
   containers:
     - name: godwit
       {{- include "godwit.commonContainerFields" . | nindent 6 }}
+      {{- if .isEdge }}
+      command: {{- include "godwit.edgeCommand" . | nindent 8 }}
+      {{- end }}
       args: [serve]
       env:
         {{- include "godwit.environment" . | nindent 8 }}
@@ -36,12 +39,14 @@ spec:
         {{- with get $.Values.probes $probe }}{{ toYaml . | nindent 8 }}{{ end }}
       {{- end }}
       lifecycle:
-        # The Services forget the pod meanwhile. On SIGTERM the node drains, and stays a member.
+        # The Services forget the pod meanwhile. On SIGTERM the node drains, and {{ empty .isEdge | ternary "stays a member" "leaves" }}.
         preStop:
           exec: {command: [sleep, {{ int .Values.preStopSeconds | quote }}]}
       resources: {{- toYaml .Values.resources | nindent 8 }}
       volumeMounts:
+        {{- if not .isEdge }}
         - {name: data, mountPath: /data}
+        {{- end }}
         - {name: tmp, mountPath: /tmp}
         - {name: config, mountPath: /config, readOnly: true}
         {{- range $volume, $_ := $mountedSecrets }}

@@ -30,9 +30,9 @@ securityContext: {{- toYaml .Values.securityContext | nindent 2 }}
 terminationMessagePolicy: FallbackToLogsOnError
 {{- end -}}
 
-{{/* Keeps the nodes apart. */}}
+{{/* Keeps the nodes of one kind apart. */}}
 {{- define "godwit.placement" -}}
-  {{- $nodes := dict "labelSelector" (dict "matchLabels" (include "godwit.selector" . | fromYaml)) -}}
+  {{- $nodes := dict "labelSelector" (dict "matchLabels" (include "godwit.ownSelector" . | fromYaml)) -}}
   {{- $term := merge (dict "topologyKey" "kubernetes.io/hostname") $nodes -}}
   {{- $presets := dict
       "hard" (dict "requiredDuringSchedulingIgnoredDuringExecution" (list $term))

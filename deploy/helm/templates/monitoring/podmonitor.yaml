@@ -6,6 +6,10 @@ kind: PodMonitor
 spec:
   jobLabel: app
   selector:
-    matchLabels: {{- include "godwit.selector" . | nindent 6 }}
+    matchLabels: {{- include "godwit.allNodesSelector" . | nindent 6 }}
   podMetricsEndpoints: {{- include "godwit.scrapeEndpoints" $monitor | nindent 4 }}
+        {{- if include "godwit.hasEdges" . }}
+        # The alerts take the nodes of a cluster from one job.
+        - {action: replace, replacement: {{ include "godwit.fullname" . | quote }}, targetLabel: job}
+        {{- end }}
 {{- end }}

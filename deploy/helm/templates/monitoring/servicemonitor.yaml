@@ -8,6 +8,11 @@ spec:
   selector:
     matchLabels:
       {{- include "godwit.selector" . | nindent 6 }}
+    {{- if include "godwit.hasEdges" . }}
+    matchExpressions:
+      - {key: app.kubernetes.io/component, operator: In, values: [admin, edge]}
+    {{- else }}
       app.kubernetes.io/component: admin
+    {{- end }}
   endpoints: {{- include "godwit.scrapeEndpoints" $monitor | nindent 4 }}
 {{- end }}

@@ -6,14 +6,14 @@ kind: NetworkPolicy
 {{ include "godwit.metadata" (dict "root" .) }}
 spec:
   podSelector:
-    matchLabels: {{- include "godwit.selector" . | nindent 6 }}
+    matchLabels: {{- include "godwit.allNodesSelector" . | nindent 6 }}
   policyTypes: [Ingress]
   ingress:
     - ports:
         - port: 7000
       from:
         - podSelector:
-            matchLabels: {{- include "godwit.selector" . | nindent 14 }}
+            matchLabels: {{- include "godwit.allNodesSelector" . | nindent 14 }}
     - ports:
         {{- range include "godwit.listeners" . | fromYaml }}
         - port: {{ .containerPort }}

@@ -4,7 +4,11 @@ kind: Service
 {{ include "godwit.metadata" (dict "root" . "annotations" .Values.service.annotations) }}
 spec:
   selector:
-    {{- include "godwit.selector" . | nindent 4 }}
+    {{- if and (include "godwit.hasEdges" .) (.Values.edge).takesAllClients }}
+    {{- include "godwit.edgeSelector" . | nindent 4 }}
+    {{- else }}
+    {{- include "godwit.allNodesSelector" . | nindent 4 }}
+    {{- end }}
     {{- if not (include "godwit.isCluster" .) }}
     # Pods that `kubectl scale` adds to a node alone are other brokers, and must get no clients.
     statefulset.kubernetes.io/pod-name: {{ include "godwit.podName" (list . 0) | quote }}

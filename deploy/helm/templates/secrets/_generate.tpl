@@ -18,7 +18,8 @@ id: {{ randBytes 32 | sha256sum | trunc 32 | quote }}
 
 {{/* The authority outlasts the certificate, and its key is kept for the renewal. No node mounts it. */}}
 {{- define "godwit.generate.certificates" -}}
-{{- $hosts := include "godwit.nodeHosts" . | fromYamlArray -}}
+{{- /* The Secret is never changed, so it names the edge nodes before there are any. */ -}}
+{{- $hosts := append (include "godwit.nodeHosts" . | fromYamlArray) (printf "*.%s" (include "godwit.edgeDomain" .)) -}}
 {{- $authority := genCAWithKey "godwit-cluster" 10950 (genPrivateKey "ecdsa") -}}
 {{- $node := genSignedCertWithKey "godwit-node" nil $hosts 3650 $authority (genPrivateKey "ecdsa") -}}
 ca.pem: {{ quote $authority.Cert }}

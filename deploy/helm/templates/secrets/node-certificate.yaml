@@ -35,6 +35,9 @@ kind: Certificate
 spec:
   commonName: godwit-node
   dnsNames: {{- include "godwit.nodeHosts" . | trim | nindent 4 }}
+    {{- if include "godwit.hasEdges" . }}
+    - "*.{{ include "godwit.edgeDomain" . }}"
+    {{- end }}
   usages: [digital signature, server auth, client auth]
   privateKey: {algorithm: ECDSA, rotationPolicy: Always}
   secretName: {{ include "godwit.tlsSecretName" (list . "cluster") | quote }}
