@@ -38,8 +38,8 @@ SHAPES: dict[str, Schema] = {
     "texts": {"additionalProperties": STRING},
 }
 # `helm upgrade --reuse-values` takes the defaults of the installed chart. So the templates have to do
-# without each value that a released chart lacks.
-LATER_VALUES = {"rolloutGuard.enabled", "rolloutGuard.waitSeconds", "service.loadBalancerIP"}
+# without each value or group that a released chart lacks.
+LATER_VALUES = {"edge", "rolloutGuard.enabled", "rolloutGuard.waitSeconds", "service.loadBalancerIP"}
 VALUE_TYPES: dict[type, Schema] = {
     bool: {"type": "boolean"}, int: INTEGER, str: STRING, dict: {"type": "object"},
     list: {"type": "array", "items": {"type": "object"}},
@@ -106,7 +106,7 @@ def schema(values: list[Value]) -> Schema:
     top = closed({"global": {"type": "object"}, "enabled": {"type": "boolean"}})
     for value in values:
         group_at(top, value.path[:-1])["properties"][value.path[-1]] = value.schema()
-        if ".".join(value.path) in LATER_VALUES:
+        if {value.path[0], ".".join(value.path)} & LATER_VALUES:
             continue
         # Helm deletes a key that is set to null. The templates take a missing list or map as
         # empty, but need every scalar and every group.

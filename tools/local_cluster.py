@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Runs a cluster of three to five Godwit nodes on this machine, for `./dev cluster` and for tests.
+"""Runs three to five storage nodes and any edge nodes on this machine, for `./dev cluster` and for tests.
 
     cluster = LocalCluster(godwit, folder)
     cluster.start()
@@ -26,6 +26,7 @@ from typing import Any
 
 NODES = 3  # These found the cluster.
 NODES_MAX = 5
+EDGES_MAX = 32
 READY_SECONDS = 60
 LOOK_SECONDS = 0.2
 
@@ -40,9 +41,9 @@ class Ports:
     cluster_bind: int | None = None  # The node listens here if a test puts a relay in between.
 
 
-def in_a_row(first=Ports()):
-    """Returns consecutive ports for all nodes, beginning with `first`."""
-    return [Ports(first.mqtt + i, first.http + i, first.cluster + i) for i in range(NODES_MAX)]
+def in_a_row(first=Ports(), count=NODES_MAX):
+    """Returns consecutive ports for so many nodes, beginning with `first`."""
+    return [Ports(first.mqtt + i, first.http + i, first.cluster + i) for i in range(count)]
 
 
 class Node:
@@ -72,6 +73,10 @@ class Node:
     @property
     def address(self) -> str:
         return f"127.0.0.1:{self.ports.cluster}"
+
+    @property
+    def is_edge(self) -> bool:
+        return "cluster.role=edge" in self.command
 
     def page(self, name):
         """Returns a page of the node's HTTP server, or "" after an error or a timeout."""
@@ -117,29 +122,39 @@ class Node:
 class LocalCluster:
     """Nodes on loopback addresses that accept every client of this machine."""
 
+    node_class = Node
+
     def __init__(self, godwit, folder, ports=None, arguments=(), count=NODES):
         """There is a node for each of `ports`. The first `count` are `nodes`, which start."""
-        folder = pathlib.Path(folder)
         ports = ports or in_a_row()
-        members = " ".join(f"127.0.0.1:{one.cluster}" for one in ports[:NODES])
-        cluster_id = self._cluster_id(folder)
         self.godwit = godwit
-        self.all_nodes = []
-        for number, its in enumerate(ports, start=1):
-            settings = {
-                "cluster.members": members,
-                "cluster.self": f"127.0.0.1:{its.cluster}",
-                "cluster.bind": f"127.0.0.1:{its.cluster_bind or its.cluster}",
-                "cluster.id": cluster_id,
-            }
-            command = [godwit, "serve", "--development"]
-            command += ["--directory", str(folder / f"node-{number}")]
-            command += ["--bind", f"127.0.0.1:{its.mqtt}", "--http-bind", f"127.0.0.1:{its.http}"]
-            for name, value in settings.items():
-                command += ["--set", f"{name}={value}"]
-            command += arguments
-            self.all_nodes.append(Node(number, command, folder / f"node-{number}", its))
+        self._folder = pathlib.Path(folder)
+        self._members = " ".join(f"127.0.0.1:{one.cluster}" for one in ports[:NODES])
+        self._arguments = list(arguments)
+        self.all_nodes = [self._make_node(number, its) for number, its in enumerate(ports, start=1)]
         self.nodes = self.all_nodes[:count]
+        self.edges = []
+
+    def add_edge(self, ports):
+        """Returns a further edge node, which has not started. Its folder stays empty."""
+        edge = self._make_node(max(NODES_MAX, len(self.all_nodes)) + len(self.edges) + 1, ports)
+        edge.command += ["--set", "cluster.role=edge"]
+        self.edges.append(edge)
+        return edge
+
+    def _make_node(self, number, ports):
+        settings = {
+            "cluster.members": self._members,
+            "cluster.self": f"127.0.0.1:{ports.cluster}",
+            "cluster.bind": f"127.0.0.1:{ports.cluster_bind or ports.cluster}",
+            "cluster.id": self._cluster_id(self._folder),
+        }
+        folder = self._folder / f"node-{number}"
+        command = [self.godwit, "serve", "--development", "--directory", str(folder)]
+        command += ["--bind", f"127.0.0.1:{ports.mqtt}", "--http-bind", f"127.0.0.1:{ports.http}"]
+        for name, value in settings.items():
+            command += ["--set", f"{name}={value}"]
+        return self.node_class(number, command + self._arguments, folder, ports)
 
     @staticmethod
     def _cluster_id(folder):
@@ -150,16 +165,16 @@ class LocalCluster:
         return file.read_text()
 
     def start(self):
-        for node in self.nodes:
+        for node in self.nodes + self.edges:
             node.start()
 
     def wait_until_ready(self, seconds=READY_SECONDS):
         """Raises an error if a node exits, or does not accept clients within `seconds`."""
         deadline = time.monotonic() + seconds
-        waiting = list(self.nodes)
+        waiting = self.nodes + self.edges
         while waiting:
             # No node becomes ready without the others.
-            for one in self.nodes:
+            for one in self.nodes + self.edges:
                 if not one.runs:
                     raise RuntimeError(f"node {one.number} has ended; see {one.log}")
             node = waiting[0]
@@ -173,11 +188,12 @@ class LocalCluster:
                 time.sleep(0.05)
 
     def stop(self):
-        """Stops all nodes gracefully and at the same time."""
-        for node in self.all_nodes:
-            node.stop()
-        for node in self.all_nodes:
-            node.wait()
+        """Stops all nodes gracefully. The edge nodes go first, because they need the others to leave."""
+        for kind in (self.edges, self.all_nodes):
+            for node in kind:
+                node.stop()
+            for node in kind:
+                node.wait()
 
 
 class Console:
@@ -248,10 +264,10 @@ class Console:
             self._say(self.COMMANDS)
 
     def _ask_cluster(self, words: list[str], but: Node | None = None) -> None:
-        """Runs `godwit cluster` against a node that runs."""
-        node = next((node for node in self._nodes.values() if node.runs and node is not but), None)
+        """Runs `godwit cluster` against a storage node that runs."""
+        node = next((node for node in self._nodes.values() if node.runs and node is not but and not node.is_edge), None)
         if node is None:
-            self._say("no node runs")
+            self._say("no storage node runs")
             return
         where = (["--http", f"127.0.0.1:{node.ports.http}"] if words == ["status"]
                  else ["--directory", str(node.folder)])
@@ -263,8 +279,8 @@ class Console:
             self._starting.pop(node, None)
             code = node.process.returncode
             how = f"by signal {-code}" if code < 0 else f"with exit code {code}; see {node.log}"
-            self._say(f"node {node.number} has ended {how}. `start {node.number}` starts it again; "
-                      f"if you delete {node.folder} first, the others fill it.")
+            refill = "" if node.is_edge else f"; if you delete {node.folder} first, the others fill it"
+            self._say(f"node {node.number} has ended {how}. `start {node.number}` starts it again{refill}.")
         for node, told in list(self._starting.items()):
             if node.is_ready():
                 del self._starting[node]
@@ -279,6 +295,8 @@ def main():
         prog="./dev cluster", description="A cluster on this machine; Ctrl-C stops it."
     )
     parser.add_argument("nodes", nargs="?", type=int, choices=range(NODES, NODES_MAX + 1), default=NODES)
+    parser.add_argument("--edges", type=int, choices=range(EDGES_MAX + 1), default=0, metavar="N",
+                        help=f"edge nodes beside them, with the numbers from {NODES_MAX + 1} on")
     parser.add_argument("--godwit", required=True, help=argparse.SUPPRESS)
     parser.add_argument("--folder", default="godwit-cluster", help="where they keep their data")
     parser.add_argument("--port", type=int, default=Ports.mqtt, help="of the first; the others follow")
@@ -291,18 +309,21 @@ def main():
     # it for background jobs.
     for ending in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(ending, signal.default_int_handler)
-    ports = in_a_row(Ports(arguments.port, arguments.http_port, arguments.cluster_port))
-    cluster = LocalCluster(arguments.godwit, arguments.folder, ports, count=arguments.nodes)
+    ports = in_a_row(Ports(arguments.port, arguments.http_port, arguments.cluster_port), NODES_MAX + arguments.edges)
+    cluster = LocalCluster(arguments.godwit, arguments.folder, ports[:NODES_MAX], count=arguments.nodes)
+    for its in ports[NODES_MAX:]:
+        cluster.add_edge(its)
     cluster.start()
     try:
         cluster.wait_until_ready()
-        for node in cluster.nodes:
+        for node in cluster.nodes + cluster.edges:
+            data = "edge node" if node.is_edge else f"data {node.folder}"
             print(
                 f"node {node.number}   mqtt://127.0.0.1:{node.ports.mqtt}   "
-                f"http://127.0.0.1:{node.ports.http}/metrics   data {node.folder}   log {node.log}"
+                f"http://127.0.0.1:{node.ports.http}/metrics   {data}   log {node.log}"
             )
         print("Ctrl-C stops them; what they keep stays for the next time.", flush=True)
-        Console(arguments.godwit, cluster.all_nodes).run()
+        Console(arguments.godwit, cluster.all_nodes + cluster.edges).run()
     except KeyboardInterrupt:
         print("\nstopping")
     except RuntimeError as error:

@@ -21,6 +21,7 @@ TOP = pathlib.Path(__file__).resolve().parents[2]
 EVIDENCE = TOP / "build" / "checker"
 # The queues of offline sessions must not drop messages, because the judge would count them as lost.
 SETTINGS = ["--set", "limits.queue_messages_max=10000000", "--set", "limits.queue_bytes_max=4 GiB"]
+EDGES = 2
 THIEF = "of sessions"  # The password of clients/thief.h.
 CALM_SECONDS = (1.0, 3.0)
 # Before a fault, clients publish as fast as they are acknowledged for this long, so that the fault
@@ -118,13 +119,21 @@ def user_file(godwit: pathlib.Path, folder: pathlib.Path) -> pathlib.Path:
 
 
 def make_cluster(godwit: pathlib.Path, folder: pathlib.Path, users: pathlib.Path,
-                 on_links: bool) -> LocalCluster:
+                 on_links: bool, edges: int = 0) -> LocalCluster:
     """Returns a cluster whose nodes reach each other through the ports of Links, or directly."""
     source = PortSource()
     ports = [Ports(source.take(), source.take(), source.take(), source.take() if on_links else None)
-             for _ in range(NODES_MAX)]
+             for _ in range(NODES_MAX + edges)]
     settings = [*SETTINGS, "--password-file", str(users)]
-    return LocalCluster(str(godwit), folder, ports, settings)
+    cluster = LocalCluster(str(godwit), folder, ports[:NODES_MAX], settings)
+    for its in ports[NODES_MAX:]:
+        cluster.add_edge(its)
+    return cluster
+
+
+def serving(cluster) -> list:
+    """Returns the nodes that clients use between faults. The history numbers them in this order."""
+    return cluster.nodes + cluster.edges
 
 
 def found_with(program: pathlib.Path, cluster: LocalCluster):
@@ -144,11 +153,13 @@ def elections(cluster) -> dict:
 
 
 def total(cluster, metric: str) -> float:
-    return sum(node.metric(metric) for node in cluster.nodes)
+    return sum(node.metric(metric) for node in serving(cluster))
 
 
 def strike(struck: Struck, cluster, harm: Nemesis, crowd: Crowd):
     fault, nodes = struck.fault, struck.nodes
+    if fault.prepare:
+        fault.prepare(harm)
     began, received = time.monotonic(), total(cluster, PUBLISHES)
     harm.wait(CALM_SECONDS)
     struck.rate = (total(cluster, PUBLISHES) - received) / (time.monotonic() - began)
@@ -156,7 +167,7 @@ def strike(struck: Struck, cluster, harm: Nemesis, crowd: Crowd):
     disconnected = total(cluster, LEASE_DISCONNECTS)
     crowd.tell("hurry")
     harm.wait(HURRY_SECONDS)
-    crowd.tell(f"fault {fault.kind} {nodes[0].number if len(nodes) == 1 else 0}")
+    crowd.tell(f"fault {fault.kind} {serving(cluster).index(nodes[0]) + 1 if len(nodes) == 1 else 0}")
     fault.strike(harm, nodes)
     cluster.wait_until_ready()
     harm.wait_until_whole()
@@ -176,11 +187,12 @@ def attack(plan: Plan, programs: Programs, folder: pathlib.Path) -> Found:
     history.touch()  # The judge needs the file even if the cluster never accepts a client.
     # The relays take CPU time from the nodes, and so limit the rate.
     on_links = any(fault.on_links for fault in plan.faults)
-    cluster = make_cluster(programs.godwit, folder, user_file(programs.godwit, folder), on_links)
+    edges = EDGES if any(fault.needs_edges for fault in plan.faults) else 0
+    cluster = make_cluster(programs.godwit, folder, user_file(programs.godwit, folder), on_links, edges)
     if plan.lease_milliseconds is not None:
-        for node in cluster.all_nodes:
+        for node in cluster.all_nodes + cluster.edges:
             node.command += ["--set", f"cluster.lease_milliseconds={plan.lease_milliseconds}"]
-    relays = Links(cluster.all_nodes, plan.seed) if on_links else contextlib.nullcontext()
+    relays = Links(cluster.all_nodes + cluster.edges, plan.seed) if on_links else contextlib.nullcontext()
     struck = []
     trouble = ""
     with ground_of(plan, cluster, programs) as ground, relays as links:
@@ -189,16 +201,16 @@ def attack(plan: Plan, programs: Programs, folder: pathlib.Path) -> Found:
                 found_with(programs.previous, cluster)
             cluster.start()
             cluster.wait_until_ready()
-            before = remains.measured(cluster.nodes)
-            ports = [node.ports.mqtt for node in cluster.nodes]
+            before = remains.measured(serving(cluster))
+            ports = [node.ports.mqtt for node in serving(cluster)]
             with Crowd(str(programs.checker), history, ports, seed=plan.seed, rate=plan.rate,
                        readers=plan.readers, thief=THIEF) as crowd:
                 harm = Nemesis(cluster, links, crowd, plan.seed, ground, programs.previous)
                 for fault in faults_of(plan, harm):
-                    struck.append(Struck(fault, harm.some(fault.victims)))
+                    struck.append(Struck(fault, harm.victims_of(fault)))
                     strike(struck[-1], cluster, harm, crowd)
                 crowd.finish()
-            trouble = "\n".join(remains.wait_for_none(cluster.nodes, before))
+            trouble = "\n".join(remains.wait_for_none(serving(cluster), before))
         except (RuntimeError, NodeFailed, NotServed) as error:
             trouble = str(error)
         finally:

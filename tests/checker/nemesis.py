@@ -31,6 +31,7 @@ class Nemesis:
         self.previous = previous
         self.nodes = cluster.nodes
         self.spares = cluster.all_nodes[len(cluster.nodes):]  # These run only during a fault.
+        self.edges = cluster.edges
         self.godwit = cluster.godwit
         self.links = links
         self.crowd = crowd
@@ -40,6 +41,9 @@ class Nemesis:
 
     def some(self, count: int) -> list:
         return self.chance.sample(self.nodes, count)
+
+    def victims_of(self, fault) -> list:
+        return self.chance.sample(self.edges, fault.victims) if fault.hits_edges else self.some(fault.victims)
 
     def place(self, node):
         """Returns the node's disk and its injected call faults (ground.py)."""
@@ -141,6 +145,9 @@ class Fault:
     on_disks: bool = False  # The fault needs faulty disks (ground.py), and therefore root.
     on_links: bool = True  # If no fault of a run needs the relays of links.py, the nodes do without.
     needs_previous: bool = False  # The fault runs an earlier program, which has to know the cluster's level.
+    needs_edges: bool = False  # Edge nodes take clients during the whole run.
+    hits_edges: bool = False  # The victims are edge nodes.
+    prepare: Callable | None = None  # It gets the nemesis before the calm that precedes the fault.
 
 
 @dataclasses.dataclass(frozen=True)

@@ -14,11 +14,13 @@ GONE = ("godwit_connections", "godwit_sessions", "godwit_subscriptions", "godwit
 MORE_MAX = {"godwit_process_open_fds": 60, "godwit_process_resident_memory_bytes": 200 << 20,
             "godwit_store_table_bytes": 200 << 20, "godwit_store_log_bytes": 200 << 20}
 SAME = ("godwit_retained_messages", "godwit_shards")
+OF_REPLICAS = ("godwit_store_", "godwit_shards")  # Metrics that begin so say nothing about an edge node.
 
 
 def measured(nodes: list) -> dict:
-    """Maps each metric to its values on all nodes."""
-    return {name: [node.metric(name) for node in nodes] for name in (*GONE, *MORE_MAX, *SAME)}
+    """Maps each metric to its values on all nodes that have it. Edge nodes come last."""
+    return {name: [node.metric(name) for node in nodes if not (node.is_edge and name.startswith(OF_REPLICAS))]
+            for name in (*GONE, *MORE_MAX, *SAME)}
 
 
 def wrong(before: dict, now: dict) -> list:

@@ -30,8 +30,11 @@ def parse_arguments():
                         help="so long new faults begin (120); the last one and the end come on top")
     parser.add_argument("--strikes", type=int, default=attack.Plan.strikes_max, metavar="N",
                         help="end after so many faults, if --seconds are not over before")
-    parser.add_argument("--faults", metavar="A,B", help="only these, in turn; else all but the upgrades",
-                        default=",".join(fault.name for fault in strikes.FAULTS if not fault.needs_previous))
+    parser.add_argument("--faults", metavar="A,B",
+                        help="only these, in turn; else all but the upgrades and those with edge nodes, "
+                             "for which `edges` stands",
+                        default=",".join(fault.name for fault in strikes.FAULTS
+                                         if not fault.needs_previous and not fault.needs_edges))
     parser.add_argument("--previous", type=pathlib.Path, metavar="PATH",
                         help="the earlier broker of the upgrades, such as that of ./dev previous 59292b3")
     parser.add_argument("--seed", type=int, metavar="S",
@@ -61,12 +64,16 @@ def fail(text: str):
 
 def chosen(arguments) -> list:
     """Returns the faults that the command line selects."""
-    names = [name for name in arguments.faults.split(",") if name]
+    with_edges = [fault.name for fault in strikes.FAULTS if fault.needs_edges]
+    names = [name for word in arguments.faults.split(",") if word
+             for name in (with_edges if word == "edges" else [word])]
     unknown = [name for name in names if name not in strikes.BY_NAME]
     if unknown or not names:
         fail(f"no fault {', '.join(unknown) or 'at all'}; --list names them")
     if arguments.previous is None and any(strikes.BY_NAME[name].needs_previous for name in names):
         fail("an upgrade needs --previous")
+    if set(names) & set(with_edges) and any(name == "alone" or strikes.BY_NAME[name].needs_previous for name in names):
+        fail("edge nodes run neither beside an earlier version nor beside a node alone")
     return possible([strikes.BY_NAME[name] for name in names])
 
 

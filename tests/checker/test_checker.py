@@ -41,6 +41,12 @@ class Cluster(unittest.TestCase):
     def test_keeps_its_word_while_nodes_come_and_go(self):
         self.attack("grow", "scale", "shrink", "alone")
 
+    def test_keeps_its_word_when_edge_nodes_fail(self):
+        self.attack("edge-kill", "edge-restart", "edge-pause", "edge-cut")
+
+    def test_keeps_its_word_when_storage_nodes_die_beside_edge_nodes(self):
+        self.attack("kill", "two-of-five")
+
     def test_keeps_its_word_through_a_roll_back_and_an_upgrade(self):
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.attack("upgrade", previous=first_release_in(folder))
@@ -57,7 +63,7 @@ class Cluster(unittest.TestCase):
         faults = [strikes.BY_NAME[name] for name in names]
         for seed in range(SEED, SEED + ATTACKS_MAX):
             plan = attack.Plan(seed, faults, SECONDS_MAX, strikes_max=len(faults))
-            folder = attack.EVIDENCE / f"test-{names[0]}-{seed}"
+            folder = attack.EVIDENCE / f"test-{'+'.join(names)}-{seed}"
             shutil.rmtree(folder, ignore_errors=True)  # A failed run leaves its folder.
             found = attack.attack(plan, attack.Programs(GODWIT, CHECKER, previous), folder)
             told = f"{folder}: --seed {seed} --faults {','.join(names)}\n{found.table()}"

@@ -20,10 +20,12 @@ TRANSPORTS = ("tcp", "tls", "ws", "wss")
 class BrokerCluster:
     """Three nodes. Each gets `config` besides its cluster settings.
 
-    `prepare(folder)` may put stores into the folder before the nodes start.
+    `prepare(folder)` may put stores into the folder before the nodes start. With `edges`, so many
+    edge nodes run too, and `ports` has only theirs.
     """
 
-    def __init__(self, config="", prepare=lambda folder: None):
+    def __init__(self, config="", prepare=lambda folder: None, edges=0):
+        self._edges = edges
         self._config = config
         self._prepare = prepare
         self._kills = collections.Counter()
@@ -31,7 +33,7 @@ class BrokerCluster:
 
     @property
     def nodes(self):
-        return self._cluster.nodes
+        return self._cluster.nodes + self._cluster.edges
 
     def start(self):
         self.folder = folder = pathlib.Path(self._folder.name)
@@ -41,6 +43,8 @@ class BrokerCluster:
         numbers = iter(reserve_ports(3 * NODES))
         ports = [Ports(next(numbers), next(numbers), next(numbers)) for _ in range(NODES)]
         self._cluster = LocalCluster(program(), folder, ports, ["--config", str(config)])
+        for _ in range(self._edges):
+            self._cluster.add_edge(Ports(*reserve_ports(3)))
         self._cluster.start()
         try:
             self._cluster.wait_until_ready()
@@ -48,7 +52,7 @@ class BrokerCluster:
             self._cluster.stop()
             logs = "\n".join(node.log.read_text(errors="replace") for node in self.nodes)
             raise AssertionError(f"three nodes do not start:\n{logs}") from error
-        ready = [self._events(node, "listener_ready") for node in self._cluster.nodes]
+        ready = [self._events(node, "listener_ready") for node in self._cluster.edges or self.nodes]
         self.ports = {
             kind: [int(event["address"].rsplit(":", 1)[1])
                    for events in ready for event in events if event["kind"] == kind]
@@ -91,7 +95,7 @@ class BrokerCluster:
         """
         self.end()
         faults = []
-        for node in self._cluster.nodes:
+        for node in self.nodes:
             lines = node.log.read_text(errors="replace").splitlines()
             if any(mark in line for line in lines for mark in BROKEN):
                 faults += lines

@@ -182,6 +182,29 @@ class MembersTest(unittest.TestCase):
                                 {"cluster.bind": f"{HOST}:{ports.cluster}"})
         return self._watch(Node(node.number, command, folder, ports))
 
+    def make_edge(self, beside, settings=None):
+        """Returns an edge node with the options of the node `beside`. It has not started."""
+        edge = self.make_twin(beside)
+        edge.number = len(self._all)
+        edge.command = with_settings(edge.command,
+                                     {"cluster.role": "edge", "cluster.self": edge.address, **(settings or {})})
+        return edge
+
+    def start_edges(self, beside, count, settings=None):
+        edges = [self.make_edge(beside, settings) for _ in range(count)]
+        self.start(*edges)
+        self.wait_until_ready(*edges)
+        return edges
+
+    def expect_edges(self, seen_by, edges, seconds=DEADLINE_SECONDS):
+        """Waits until each node of `seen_by` lists these edge nodes as up, and no others."""
+        def listed(node):
+            return sorted((one["address"], one["state"]) for one in node.view()["edge_nodes"])
+
+        wanted = sorted((edge.address, "up") for edge in edges)
+        self.wait(lambda: all(listed(node) == wanted and node.metric("godwit_cluster_edge_nodes") == len(edges)
+                              for node in seen_by), f"the edge nodes {wanted}", seconds)
+
     def _watch(self, node):
         self._all.append(node)
         self.addCleanup(self._finish, node)

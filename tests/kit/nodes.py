@@ -21,7 +21,4 @@ class Node(local_cluster.Node):
 
 
 class LocalCluster(local_cluster.LocalCluster):
-    def __init__(self, *arguments, **settings):
-        super().__init__(*arguments, **settings)
-        self.all_nodes = [Node(one.number, one.command, one.folder, one.ports) for one in self.all_nodes]
-        self.nodes = self.all_nodes[:len(self.nodes)]
+    node_class = Node

@@ -15,7 +15,7 @@ bench_peer_packages() {
   fi
 }
 
-# verb_bench [quick|full|smoke|storm|fleet|--check|--accept|micro] [further arguments of the program behind it]
+# verb_bench [quick|full|smoke|storm|fleet|edge|--check|--accept|micro] [further arguments of the program behind it]
 verb_bench() {
   [ $# -gt 0 ] || set -- quick
   STEPS=4
@@ -47,6 +47,11 @@ verb_bench() {
       configure_and_compile release godwit godwit_load
       step "costs of a fleet" "the lines above say which load has failed, and why" \
         "$PYTHON" tests/bench/fleet.py --godwit "$RELEASE_BINARY" "${@:2}"
+      ;;
+    edge)
+      configure_and_compile release godwit godwit_load
+      step "edge nodes" "the lines above say which part has failed, and why" \
+        "$PYTHON" tests/bench/edge.py --godwit "$RELEASE_BINARY" "${@:2}"
       ;;
     *)
       configure_and_compile release godwit godwit_load floor_relay

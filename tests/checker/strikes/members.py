@@ -16,7 +16,7 @@ def votes(node) -> int:
 
 def serve_at(nemesis: Nemesis, nodes: list):
     """Tells the clients where they may connect, as a load balancer would."""
-    nemesis.crowd.tell(" ".join(["ports", *(str(node.ports.mqtt) for node in nodes)]))
+    nemesis.crowd.tell(" ".join(["ports", *(str(node.ports.mqtt) for node in nodes + nemesis.edges)]))
 
 
 def wait_until_even(nemesis: Nemesis, nodes: list, votes_a_group: int = 3):
@@ -55,8 +55,12 @@ def remove(nemesis: Nemesis, staying: list, node, *flags: str):
 
 
 def grow(nemesis: Nemesis, nodes: list):
-    fourth, fifth = nemesis.spares
     add_empty(nemesis, nodes, nemesis.spares)
+    remove_spares(nemesis, nodes)
+
+
+def remove_spares(nemesis: Nemesis, nodes: list):
+    fourth, fifth = nemesis.spares
     remove(nemesis, [*nodes, fourth], fifth)
     remove(nemesis, nodes, fourth)
     serve_at(nemesis, nemesis.nodes)

@@ -18,7 +18,7 @@ NARROW = Weather(bytes_per_second=125_000)
 
 def ways_of(nemesis: Nemesis, victim) -> list:
     """Returns the links between the victim and all other nodes, in both directions."""
-    others = nemesis.others(victim)
+    others = [node for node in nemesis.nodes + nemesis.edges if node is not victim]
     return ([(victim.number, node.number) for node in others]
             + [(node.number, victim.number) for node in others])
 

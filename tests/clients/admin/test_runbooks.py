@@ -49,6 +49,9 @@ class Runbooks(unittest.TestCase):
         printed = self.follow(blocks_of("scaling.md"))
         self.assertEqual(len(re.findall(r"\d is removed\.\n", printed)), 4, printed)
 
+    def test_edge_nodes(self):
+        self.assertIn("127.0.0.1:7006", self.follow([blocks_of("scaling.md")[0], *blocks_of("edge-nodes.md")]))
+
     def test_backup(self):
         self.follow([blocks_of("scaling.md")[0], *blocks_of("backup.md")])
 

@@ -38,7 +38,7 @@ class LocalCluster(unittest.TestCase):
 
     def test_a_node_whose_folder_is_deleted_is_filled(self):
         folder = self.enterContext(tempfile.TemporaryDirectory())
-        command = Program(self._words(folder), stdin=subprocess.PIPE)
+        command = Program([*self._words(folder), "--edges", "1"], stdin=subprocess.PIPE)
         self.addCleanup(command.process.stdin.close)
         self.addCleanup(command.end)
         self.addCleanup(command.process.terminate)
@@ -55,13 +55,14 @@ class LocalCluster(unittest.TestCase):
         shutil.rmtree(f"{folder}/node-2")
         type_in("start 2", "node 2 is ready")
         type_in("status", "65 of 65 vote")
+        type_in("stop 6", "node 6 has ended with exit code 0")
 
     @staticmethod
     def _words(folder):
-        first = reserve_row(9)
+        first = reserve_row(18)
         return [sys.executable, str(TOP / "tools" / "local_cluster.py"), "--godwit", program(),
-                "--folder", folder, "--port", str(first), "--http-port", str(first + 3),
-                "--cluster-port", str(first + 6)]
+                "--folder", folder, "--port", str(first), "--http-port", str(first + 6),
+                "--cluster-port", str(first + 12)]
 
     def _started_in(self, folder):
         """Starts the command, and returns it with the ports that it printed."""

@@ -17,6 +17,12 @@ class PageOfClusterTest(WithPage, AdminOfCluster):
         self.admin = self.admin_at(self.nodes[0])
         self.open_page(self.nodes[0].ports.http, self.tokens[role], view)
 
+    def test_an_edge_node_serves_the_overview_and_is_listed_apart(self):
+        [edge] = self.start_edges(self.start_steered()[0], 1)
+        self.open_page(edge.ports.http, self.tokens["look"], "")
+        self.page.expect("The promise holds, and 1 node may fail")
+        self.page.expect(edge.address, "up", within="[aria-label='Edge nodes']")
+
     def test_the_overview_follows_the_load_and_the_loss_of_nodes(self):
         self.begin()
         page, (first, second, third) = self.page, self.nodes

@@ -145,9 +145,10 @@ class GodwitCluster:
 
     strict = True
     deadline = DEADLINE_SECONDS
+    edges = 0
 
     def start(self):
-        self._cluster = BrokerCluster().start()
+        self._cluster = BrokerCluster(edges=self.edges).start()
         self._ports = itertools.cycle(self._cluster.ports["tcp"])
         return self
 
@@ -156,6 +157,12 @@ class GodwitCluster:
 
     def stop(self):
         return self._cluster.stop()
+
+
+class GodwitEdges(GodwitCluster):
+    """Two edge nodes before three storage nodes; each connection goes to the next edge node."""
+
+    edges = 2
 
 
 class Mosquitto:

@@ -1,4 +1,4 @@
-"""Runs the rows against Godwit, a cluster of three, a mute server, and Debian's Mosquitto.
+"""Runs the rows against Godwit, a cluster of three, its edge nodes, a mute server, and Debian's Mosquitto.
 
 On Godwit every row passes, also on a cluster, where a row's connections are at different nodes. On
 the mute server, which never answers, every row fails, or it would prove nothing. On Mosquitto
@@ -14,7 +14,7 @@ import re
 import tomllib
 import unittest
 
-from servers import Godwit, GodwitCluster, Mosquitto, Mute  # First: it finds the raw client.
+from servers import Godwit, GodwitCluster, GodwitEdges, Mosquitto, Mute  # First: it finds the raw client.
 
 import conformance
 import rows
@@ -137,6 +137,10 @@ class OnCluster(AllAtOnce):
         self.assert_none([named(case, fault) for case, fault in self.result(item).items() if fault])
 
 
+class OnEdges(OnCluster):
+    server = GodwitEdges
+
+
 class OnMute(AllAtOnce):
     server = Mute
     threads = 64
@@ -174,7 +178,7 @@ def add_methods(name, base, wanted):
     globals()[name] = type(name, (base,), {"__module__": __name__, **methods})
 
 
-ON_ALL = (("GodwitRows", OnGodwit), ("ClusterRows", OnCluster), ("MuteRows", OnMute))
+ON_ALL = (("GodwitRows", OnGodwit), ("ClusterRows", OnCluster), ("EdgeRows", OnEdges), ("MuteRows", OnMute))
 for class_name, base_class in ON_ALL:
     add_methods(class_name, base_class, lambda item: True)
 add_methods("MosquittoRows", OnMosquitto, lambda item: item.only is None)
