@@ -127,11 +127,11 @@ struct RebalanceWatch {
     before = before.empty() ? clients : before;
     const std::string counts = fmt::format(
         "Connections{}: {}", of_edges ? " of the edge nodes" : "", fmt::join(clients, ", "));
-    // The nodes report at different times, so a client that has just moved may count twice.
+    // The nodes report at different times, so a moving client may count twice or not at all.
     const auto sum = [](const auto& all) { return std::reduce(all.begin(), all.end()); };
-    const bool counts_twice =
-        sum(clients) > sum(before) && now < moved_at + shard_server::Rebalancer::kSettling / 2;
-    if (page.rebalancing || counts_twice) {
+    const bool is_miscounted =
+        sum(clients) != sum(before) && now < moved_at + shard_server::Rebalancer::kSettling / 2;
+    if (page.rebalancing || is_miscounted) {
       return {counts};
     }
     if (!clients.empty() &&
