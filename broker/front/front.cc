@@ -12,6 +12,7 @@
 
 namespace godwit::front {
 
+// NOLINTNEXTLINE(readability-function-size): a pure room gets each port from its owner.
 Front::Front(const FrontSettings& settings, const std::shared_ptr<const access::Policy>& policy,
              Random& random, MetricSheet& metrics, const Log& log, Instant now)
     : parts_(std::make_unique<Parts>(settings, policy, random, metrics, log, now)) {
