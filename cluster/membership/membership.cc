@@ -211,7 +211,7 @@ void Membership::add_replicas(Change& change) const {
 
 // --- the view of all nodes -----------------------------------------------------------------------
 
-// Nobody asks which edge nodes hear each other, and each change would cost a report to all nodes.
+// An edge node lists only storage nodes: the plan needs no more, and each change costs reports.
 std::vector<NodeId> Membership::reached() const {
   std::vector<NodeId> nodes;
   links_.for_each_report([&](const Report& heard) {

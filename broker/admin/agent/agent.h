@@ -31,7 +31,7 @@ class Agent {
   // The owner calls this before any question comes.
   using Continuation = std::function<ContinueReply(const ContinueQuestion&)>;
   void continue_by(Continuation continuation) { continuation_ = std::move(continuation); }
-  // The same holds for this. A Relay does not block, because its work may wait for other agents.
+  // A Relay serves an edge node's request without blocking. The owner sets it before any question.
   using Relay = std::function<void(RelayQuestion, std::function<void(const ContinueReply&)>)>;
   void relay_by(Relay relay) { relay_ = std::move(relay); }
   // Takes the question of another node, and does not block. Thread: any.

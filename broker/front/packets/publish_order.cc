@@ -94,7 +94,7 @@ bool PublishOrder::waits_for_acks(const Connection& connection, std::uint64_t la
   return true;
 }
 
-// Nobody waits for the replies to these publishes, so an empty record follows them in each lane.
+// An empty record in each lane shows when the publishes that got an early PUBACK have arrived.
 bool PublishOrder::waits_for_early(const Connection& connection, Last& last, bool ordered,
                                    Instant now) {
   std::uint64_t& first = connection.slot()->in_shard->first_early;

@@ -37,7 +37,7 @@ class OrderedPublishes {
   // That shard may not get the publish.
   void forget(std::uint64_t pending_ack);
 
-  // What depends on one AwaitArrival.
+  // A Wait names the acknowledgements or the connection that one AwaitArrival holds back.
   struct Wait {
     Instant since;
     std::size_t bytes = 0;

@@ -23,7 +23,7 @@
 
 namespace godwit::shard_server {
 
-// This node as a witness for others, and for itself.
+// A Witness keeps the route epochs of all nodes that ask it, its own node included.
 class Witness {
  public:
   // An earlier process of this node may have vouched until `started`.
@@ -56,7 +56,7 @@ class Witness {
   std::map<std::tuple<NodeId, ShardId, NodeId>, Revoking> revoking_;  // By leader, shard and node.
 };
 
-// What the witnesses have told this node.
+// Vouches holds the route epochs that each witness has reported, and when its vouches expire.
 class Vouches {
  public:
   // A vouch lasts `length` from its query.

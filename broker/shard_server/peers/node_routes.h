@@ -8,8 +8,8 @@
 // The route of a shared group is sent again whenever its numbers of members change. They are not in
 // the digest, and versions that do not know them ignore the repetition.
 //
-// Of other nodes, only the filters of shared groups are kept here. For the rest, each resend of all
-// routes is a new generation in the route table, and its last slice sweeps the one before.
+// This class keeps the filters of other nodes' shared groups. Their plain routes are only in the
+// route table, where a complete resend replaces them with a new generation.
 //
 // Owned by the shard server, used on its thread. Pure.
 #pragma once

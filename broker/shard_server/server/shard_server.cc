@@ -406,7 +406,7 @@ bool ShardServer::is_idle() const {
   const bool somebody_will_lead = members_.takes_part() && peers_.reaches_majority() &&
                                   !members_.is_incomplete(shards_.identity().node);
   const auto is_done = [&](const KnownShard& known) {
-    // Nobody tells an edge node that its leader has died.
+    // An edge node keeps a dead leader until the next is elected, so it checks the peer session.
     const auto leader = known.client().leader();
     const bool is_led =
         leader && (!shards_.identity().is_edge || peers_.sessions().is_open(*leader));

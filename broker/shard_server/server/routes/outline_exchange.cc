@@ -9,7 +9,7 @@ namespace {
 constexpr std::size_t kPiecesATurn = 4;
 // A whole outline waits while so much is unread, so that leases and deliveries stay prompt.
 constexpr std::size_t kLoadUnreadBytesMax = 2 * PeerSessions::kUntoldBytesMax;
-// Its parts are this much smaller than other pieces.
+// A part of a whole outline has ServerLimits::outline_piece_bytes divided by this number.
 constexpr std::size_t kPartsAPiece = 16;
 
 records::OutlinePiece next_piece(const LocalShard& local, OutlineFeed& feed, std::size_t bytes_max,
