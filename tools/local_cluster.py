@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Runs three to five storage nodes and any edge nodes on this machine, for `./dev cluster` and for tests.
+"""Runs 3 to 32 storage nodes and any edge nodes on this machine, for `./dev cluster` and for tests.
 
     cluster = LocalCluster(godwit, folder)
     cluster.start()
@@ -25,7 +25,8 @@ import urllib.request
 from typing import Any
 
 NODES = 3  # These found the cluster.
-NODES_MAX = 5
+EVERYWHERE_NODES_MAX = 5  # A larger cluster keeps three copies of each shard.
+NODES_MAX = 32
 EDGES_MAX = 32
 READY_SECONDS = 60
 LOOK_SECONDS = 0.2
@@ -41,7 +42,7 @@ class Ports:
     cluster_bind: int | None = None  # The node listens here if a test puts a relay in between.
 
 
-def in_a_row(first=Ports(), count=NODES_MAX):
+def in_a_row(first=Ports(), count=EVERYWHERE_NODES_MAX):
     """Returns consecutive ports for so many nodes, beginning with `first`."""
     return [Ports(first.mqtt + i, first.http + i, first.cluster + i) for i in range(count)]
 
@@ -55,6 +56,7 @@ class Node:
         self.folder = folder
         self.ports = ports
         self.log = folder.with_suffix(".log")
+        self.zone = ""
         self.process = None
 
     def start(self):
@@ -101,7 +103,7 @@ class Node:
         return (own[0].get("replicas") or {}) if own else {}
 
     def is_whole(self) -> bool:
-        """Returns whether the node has a replica of every group, and none of them is new."""
+        """Returns whether the node has all replicas that it is to have, and none of them is new."""
         replicas = self.replicas()
         return bool(replicas) and replicas["copying"] == replicas["missing"] == 0
 
@@ -117,6 +119,13 @@ class Node:
     def wait(self):
         if self.process is not None:
             self.process.wait()
+
+
+def put_into_zones(nodes: list[Node], zones: int) -> None:
+    """Gives the nodes zone-1, zone-2 and so on in turn. It takes effect at their next start."""
+    for index, node in enumerate(nodes if zones else []):
+        node.zone = f"zone-{index % zones + 1}"
+        node.command += ["--set", f"cluster.zone={node.zone}"]
 
 
 class LocalCluster:
@@ -137,7 +146,7 @@ class LocalCluster:
 
     def add_edge(self, ports):
         """Returns a further edge node, which has not started. Its folder stays empty."""
-        edge = self._make_node(max(NODES_MAX, len(self.all_nodes)) + len(self.edges) + 1, ports)
+        edge = self._make_node(max(EVERYWHERE_NODES_MAX, len(self.all_nodes)) + len(self.edges) + 1, ports)
         edge.command += ["--set", "cluster.role=edge"]
         self.edges.append(edge)
         return edge
@@ -200,7 +209,8 @@ class Console:
     """Says when a node ends or is ready again, and obeys the lines of standard input."""
 
     COMMANDS = ("Type `kill 2` or `stop 2` to end node 2, `start 2` to start it again, `start 4` to add a "
-                "node, `remove 4` to take it out, `rebalance` to spread the clients, `status` to see all.")
+                "node, `remove 4` to take it out, `copies 3` to keep three copies of each shard, "
+                "`rebalance` to spread the clients, `status` to see all.")
 
     def __init__(self, godwit: str, nodes: list[Node]) -> None:
         self._godwit = godwit
@@ -246,7 +256,7 @@ class Console:
 
     def _obey(self, words: list[str]) -> None:
         node = self._nodes.get(words[1]) if len(words) == 2 else None
-        if words in (["status"], ["rebalance"]):
+        if words in (["status"], ["rebalance"], ["copies", "3"]):
             self._ask_cluster(words)
         elif node and words[0] == "remove":
             self._ask_cluster(["remove", node.address], but=node)
@@ -294,9 +304,14 @@ def main():
     parser = argparse.ArgumentParser(
         prog="./dev cluster", description="A cluster on this machine; Ctrl-C stops it."
     )
-    parser.add_argument("nodes", nargs="?", type=int, choices=range(NODES, NODES_MAX + 1), default=NODES)
+    parser.add_argument("nodes", nargs="?", type=int, choices=range(NODES, NODES_MAX + 1), default=NODES,
+                        metavar="NODES", help=f"storage nodes that start, {NODES} to {NODES_MAX}")
+    parser.add_argument("--up-to", type=int, choices=range(EVERYWHERE_NODES_MAX, NODES_MAX + 1), metavar="N",
+                        default=EVERYWHERE_NODES_MAX, help="`start` can add storage nodes up to this number (5)")
+    parser.add_argument("--zones", type=int, choices=range(NODES_MAX + 1), default=0, metavar="N",
+                        help="the storage nodes are in so many zones, in turn")
     parser.add_argument("--edges", type=int, choices=range(EDGES_MAX + 1), default=0, metavar="N",
-                        help=f"edge nodes beside them, with the numbers from {NODES_MAX + 1} on")
+                        help="edge nodes beside them, whose numbers follow NODES and --up-to")
     parser.add_argument("--godwit", required=True, help=argparse.SUPPRESS)
     parser.add_argument("--folder", default="godwit-cluster", help="where they keep their data")
     parser.add_argument("--port", type=int, default=Ports.mqtt, help="of the first; the others follow")
@@ -309,9 +324,11 @@ def main():
     # it for background jobs.
     for ending in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(ending, signal.default_int_handler)
-    ports = in_a_row(Ports(arguments.port, arguments.http_port, arguments.cluster_port), NODES_MAX + arguments.edges)
-    cluster = LocalCluster(arguments.godwit, arguments.folder, ports[:NODES_MAX], count=arguments.nodes)
-    for its in ports[NODES_MAX:]:
+    places = max(arguments.nodes, arguments.up_to)
+    ports = in_a_row(Ports(arguments.port, arguments.http_port, arguments.cluster_port), places + arguments.edges)
+    cluster = LocalCluster(arguments.godwit, arguments.folder, ports[:places], count=arguments.nodes)
+    put_into_zones(cluster.all_nodes, arguments.zones)
+    for its in ports[places:]:
         cluster.add_edge(its)
     cluster.start()
     try:

@@ -6,9 +6,10 @@ import tempfile
 import unittest
 
 from kit.broker import BROKEN, DEADLINE_SECONDS, parse_logfmt, program, run, wait_until
-from kit.nodes import NODES, LocalCluster, Node, Ports
+from kit.nodes import NODES, LocalCluster, Node, Ports, put_into_zones
 from kit.raw_client import RawClient
 from kit.reserved_ports import HOST, reserve_ports
+from kit.spread import MOVES_SECONDS, ask_for_three_copies, why_unsettled
 
 SHARDS = 4
 GROUPS = SHARDS + 1  # The meta group has a replica on every node too.
@@ -158,10 +159,11 @@ class MembersTest(unittest.TestCase):
     def new_folder(self):
         return pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="godwit-members-")))
 
-    def make_nodes(self, settings=None, folder=None, count=NODES):
+    def make_nodes(self, settings=None, folder=None, count=NODES, zones=0):
         """Returns nodes that have not started. The first three are cluster.members."""
         ports = [Ports(*reserve_ports(3)) for _ in range(count)]
         nodes = LocalCluster(program(), folder or self.new_folder(), ports, SMALL).all_nodes
+        put_into_zones(nodes, zones)
         for node in nodes:
             node.command = with_settings(node.command, settings or {})
             self._watch(node)
@@ -172,6 +174,23 @@ class MembersTest(unittest.TestCase):
         self.start(*nodes)
         self.wait_until_whole(*nodes)
         return nodes
+
+    def start_spread(self, count, settings=None, zones=0):
+        """Returns the nodes of a new cluster with three copies of each shard, all in their places."""
+        nodes = self.make_nodes(settings, count=count, zones=zones)
+        self.start(*nodes)
+        self.spread(*nodes)
+        return nodes
+
+    def spread(self, *nodes):
+        """Turns the cluster of these running nodes over to three copies, unless it has them."""
+        self.wait(lambda: all(node.is_ready() for node in nodes), "the nodes to be ready", MOVES_SECONDS)
+        ask_for_three_copies(program(), nodes[0])
+        self.wait_until_settled(*nodes)
+
+    def wait_until_settled(self, *nodes, seconds=MOVES_SECONDS):
+        """Waits until these nodes of a spread cluster have all replicas, and none is to move."""
+        self.wait(lambda: not why_unsettled(nodes), "all replicas to be in their places", seconds)
 
     def make_twin(self, node):
         """Returns a node with the name of `node`, and with a directory and ports of its own."""

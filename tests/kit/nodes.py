@@ -3,9 +3,9 @@
 import local_cluster
 from kit.broker import wait_until
 from kit.metrics_page import NotServed, sum_of
-from local_cluster import NODES, NODES_MAX, Ports
+from local_cluster import EVERYWHERE_NODES_MAX, NODES, NODES_MAX, Ports, put_into_zones
 
-__all__ = ["NODES", "NODES_MAX", "LocalCluster", "Node", "Ports"]
+__all__ = ["EVERYWHERE_NODES_MAX", "NODES", "NODES_MAX", "LocalCluster", "Node", "Ports", "put_into_zones"]
 
 
 class Node(local_cluster.Node):
