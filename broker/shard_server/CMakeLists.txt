@@ -1,7 +1,9 @@
 add_room(shard_server
   SOURCES shard_turn.cc
           backup/backup_check.cc backup/backup_format.cc backup/backup_intake.cc
-          backup/backup_rows.cc backup/backup_source.cc
+          backup/backup_rows.cc backup/backup_source.cc backup/backup_cut.cc
+          backup/backup_gatherer.cc backup/backup_holder.cc backup/more_shards.cc
+          backup/shard_replay.cc
           client/lane.cc client/shard_client.cc
           common/command_size.cc common/leases.cc common/probe.cc common/witnesses.cc
           leader/leadership.cc leader/proposals.cc leader/queue_guard.cc leader/registrar.cc
@@ -9,6 +11,7 @@ add_room(shard_server
           members/former_members.cc
           members/member_probe.cc members/meta_replica.cc members/rebalancer.cc
           members/store_conversion.cc members/stored_member.cc
+          members/stored_progress.cc
           payloads/held_input.cc payloads/intake.cc payloads/payload_store.cc payloads/payloads.cc
           payloads/transfers.cc payloads/whole_records.cc
           peers/batch_pieces.cc peers/gossip.cc peers/incoming_snapshots.cc peers/node_routes.cc
@@ -19,10 +22,12 @@ add_room(shard_server
           server/leader_balancer.cc server/lease_exchange.cc server/local_shards.cc
           server/membership_driver.cc server/performer.cc server/proposer.cc
           server/routes/outline_exchange.cc server/routes/retained_barriers.cc
+    server/routes/route_sources.cc
           server/routes/witness_exchange.cc server/shard_server.cc server/shard_storage.cc
   HEADERS driver_options.h shard_turn.h
           backup/backup_check.h backup/backup_format.h backup/backup_intake.h backup/backup_rows.h
-          backup/backup_source.h backup/backup_window.h
+          backup/backup_source.h backup/backup_window.h backup/backup_calls.h backup/backup_cut.h
+          backup/backup_gatherer.h backup/backup_holder.h backup/more_shards.h backup/shard_replay.h
           client/lane.h client/namesakes.h client/shard_client.h
           common/busy_shards.h common/command_size.h common/leases.h common/mutant.h common/probe.h
           common/refused_publishers.h common/request.h common/settings.h common/witnesses.h
@@ -31,7 +36,7 @@ add_room(shard_server
           leader/outline_feeds.h leader/replies.h leader/slices.h leader/terms.h
           members/former_members.h
           members/member_probe.h members/meta_replica.h members/rebalancer.h
-          members/store_conversion.h members/stored_member.h
+          members/store_conversion.h members/stored_member.h members/stored_progress.h
           payloads/held_input.h payloads/intake.h payloads/log_uses.h payloads/payload_store.h
           payloads/payloads.h payloads/transfers.h payloads/whole_records.h
           peers/batch_pieces.h peers/delay.h peers/gossip.h peers/incoming_snapshots.h

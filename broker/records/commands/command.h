@@ -272,7 +272,7 @@ struct Purge {
 
 // Changes what the shard remembers of a node beyond its attachment (P-1).
 struct Enrolment {
-  enum class Step : std::uint8_t { kEnrol, kRelease, kForget };
+  enum class Step : std::uint8_t { kEnrol, kRelease, kForget, kAppoint, kDismiss, kDischarge };
   NodeId node;
   Step step = Step::kEnrol;
   friend bool operator==(const Enrolment&, const Enrolment&) = default;

@@ -169,7 +169,7 @@ class CommandReader {
   }
   Command read(const pb::OwnerLost& from) { return OwnerLost{Attachment(from.attachment())}; }
   Command read(const pb::Enrolment& from) {
-    fields_.expect(from.step() <= static_cast<std::uint32_t>(Enrolment::Step::kForget));
+    fields_.expect(from.step() <= static_cast<std::uint32_t>(Enrolment::Step::kDischarge));
     return Enrolment{NodeId(from.node()), static_cast<Enrolment::Step>(from.step())};
   }
   Command read(pb::RetainedBatch& from) {

@@ -1,4 +1,4 @@
-// The messages by which an edge node follows the outline of a shard: its routes and retained
+// The messages by which a node follows the outline of a shard: its routes and retained
 // messages as of a log index (docs/internals/outlines.md).
 //
 // Changes are concatenated. Each begins with its kind as u8, and numbers are big-endian:
@@ -27,14 +27,14 @@ struct LeaderNews {
 // Asks a leader for all changes after `index`, from now on. Index 0 asks for the whole outline.
 struct OutlineRequest {
   ShardId shard;
-  std::uint64_t number = 0;
+  std::uint64_t number = 0;  // 0 asks for no more pieces, because the writer has a replica now.
   std::uint64_t index = 0;
 };
 
 struct OutlinePiece {
   ShardId shard;
   std::uint64_t request = 0;  // OutlineRequest::number.
-  // A whole outline comes in parts, from 1. Its last part has its index in `to`, and the others 0.
+  // A whole outline comes in parts, from 1. Each has its index in `from`, and the last in `to`.
   // With part 0, the piece has the changes of the entries after `from` and up to `to`.
   std::uint64_t part = 0;
   std::uint64_t from = 0;
@@ -43,7 +43,7 @@ struct OutlinePiece {
   std::string changes = {};
   ShardTime time = {};  // The shard's time and its newest epoch when the piece was written.
   Epoch last_epoch = {};
-  std::vector<NodeId> enrolled = {};  // The attached, enrolled nodes at `to`; empty if not known.
+  std::vector<NodeId> witnesses = {};  // The reader may count on these at `to`.
 };
 
 struct OutlineChange {

@@ -217,7 +217,7 @@ class PeerBatchReader {
           {shard(one.shard()), one.request(), one.part(), one.from(), one.to(), one.is_awaited(),
            std::move(*one.mutable_changes()), from_milliseconds(one.time_ms()),
            Epoch(one.last_epoch()),
-           std::vector<NodeId>(one.enrolled().begin(), one.enrolled().end())});
+           std::vector<NodeId>(one.witnesses().begin(), one.witnesses().end())});
     }
     peer_batch.is_farewell = from.is_farewell();
   }

@@ -267,8 +267,8 @@ void write_outlines(pb::PeerBatch& to, PeerBatch& peer_batch) {
     one.set_changes(std::move(piece.changes));
     one.set_time_ms(to_milliseconds(piece.time));
     one.set_last_epoch(piece.last_epoch.value());
-    for (const NodeId node : piece.enrolled) {
-      one.add_enrolled(node.value());
+    for (const NodeId node : piece.witnesses) {
+      one.add_witnesses(node.value());
     }
   }
   to.set_is_farewell(peer_batch.is_farewell);

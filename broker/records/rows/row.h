@@ -43,6 +43,9 @@ struct AttachmentRow {
   friend bool operator==(const AttachmentRow&, const AttachmentRow&) = default;
 };
 
+// Nodes no longer count on a dismissed witness once they know of its dismissal (P-1).
+enum class Witnessing : std::uint8_t { kNo, kAppointed, kDismissed };
+
 struct LaneRow {
   LaneSequence last;
   NodeId node;                // The node of the sending process; 0 if a shard sends.
@@ -50,6 +53,7 @@ struct LaneRow {
   std::uint64_t opened = 0;   // The highest Open::number of this process.
   SessionNumber served = {};  // The sessions up to this one have the message after `last`.
   bool is_enrolled = false;   // See Enrolment.
+  Witnessing witnessing = Witnessing::kNo;
   friend bool operator==(const LaneRow&, const LaneRow&) = default;
 };
 

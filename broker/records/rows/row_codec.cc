@@ -104,6 +104,8 @@ Bytes encode(const LaneRow& row) {
   to.set_opened(row.opened);
   to.set_served(row.served.value());
   to.set_is_enrolled(row.is_enrolled);
+  to.set_is_witness(row.witnessing != Witnessing::kNo);
+  to.set_is_dismissed(row.witnessing == Witnessing::kDismissed);
   return bytes_of(to);
 }
 
@@ -112,9 +114,14 @@ Result<LaneRow, RecordError> decode_lane(ByteView bytes) {
   if (!from) {
     return fail(from.error());
   }
-  return LaneRow{LaneSequence(from->last_sequence()), NodeId(from->node()),
-                 from_milliseconds(from->used_ms()),  from->opened(),
-                 SessionNumber(from->served()),       from->is_enrolled()};
+  const auto as_witness = from->is_dismissed() ? Witnessing::kDismissed : Witnessing::kAppointed;
+  return LaneRow{LaneSequence(from->last_sequence()),
+                 NodeId(from->node()),
+                 from_milliseconds(from->used_ms()),
+                 from->opened(),
+                 SessionNumber(from->served()),
+                 from->is_enrolled(),
+                 from->is_witness() ? as_witness : Witnessing::kNo};
 }
 
 Bytes encode(const SessionRow& row) {

@@ -87,13 +87,21 @@ void Shard::operator()(const records::OwnerLost& lost) {
 
 void Shard::operator()(const records::Enrolment& enrolment) {
   using enum records::Enrolment::Step;
-  const NodeId node = enrolment.node;
-  if (lanes_.is_attached(node) != (enrolment.step == kEnrol)) {
+  using records::Witnessing;
+  const auto [node, step] = enrolment;
+  if (lanes_.is_attached(node) == (step == kRelease || step == kForget)) {
     return;  // The node has come or gone since the leader decided.
   }
-  if (enrolment.step != kForget) {
-    lanes_.set_enrolled(node, enrolment.step == kEnrol);
-  } else if (!lanes_.enrolled().contains(node)) {
+  const Witnessing before = lanes_.witnessing_of(node);
+  if (step == kEnrol) {
+    lanes_.set_enrolled(node, true, before);
+  } else if (step == kAppoint && before == Witnessing::kNo && lanes_.has_room_for_witness()) {
+    lanes_.set_enrolled(node, true, Witnessing::kAppointed);
+  } else if (step == kDismiss && before == Witnessing::kAppointed) {
+    lanes_.set_enrolled(node, true, Witnessing::kDismissed);
+  } else if (step == kRelease || (step == kDischarge && before == Witnessing::kDismissed)) {
+    lanes_.set_enrolled(node, step == kDischarge, Witnessing::kNo);
+  } else if (step == kForget && !lanes_.enrolled().contains(node)) {
     lanes_.forget(node);
     outboxes_.forget(node);
   }

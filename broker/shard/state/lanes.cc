@@ -10,6 +10,7 @@ namespace godwit::shard {
 using records::Attachment;
 using records::LaneId;
 using records::LaneSequence;
+using records::Witnessing;
 using storage::Table;
 
 std::vector<Attachment> Lanes::attach(Attachment attachment, const records::AttachmentRow& row,
@@ -29,6 +30,7 @@ std::vector<Attachment> Lanes::attach(Attachment attachment, const records::Atta
   }
   change(row.process).node = row.node;
   change(row.process).is_enrolled = enrolled_.contains(row.node);
+  change(row.process).witnessing = witnessing_of(row.node);
   return ended;
 }
 
@@ -94,27 +96,47 @@ std::vector<NodeId> Lanes::nodes() const {
   return all;
 }
 
-std::vector<NodeId> Lanes::attached_and_enrolled() const {
+Witnessing Lanes::witnessing_of(NodeId node) const {
+  if (!witnesses_.contains(node)) {
+    return Witnessing::kNo;
+  }
+  return dismissed_.contains(node) ? Witnessing::kDismissed : Witnessing::kAppointed;
+}
+
+bool Lanes::may_vouch(NodeId node) const {
+  return witnessing_of(node) == Witnessing::kAppointed && is_attached(node);
+}
+
+std::vector<NodeId> Lanes::witnesses_for(NodeId node) const {
   std::vector<NodeId> all;
-  for (const auto& [attachment, row] : attachments_) {
-    if (enrolled_.contains(row.node)) {
-      all.push_back(row.node);
-    }
+  if (enrolled_.contains(node) && is_attached(node)) {
+    std::ranges::copy_if(witnesses_, std::back_inserter(all),
+                         [this](NodeId witness) { return may_vouch(witness); });
   }
   return all;
 }
 
-void Lanes::set_enrolled(NodeId node, bool is_enrolled) {
+void Lanes::set_enrolled(NodeId node, bool is_enrolled, Witnessing witnessing) {
   for (const auto& [id, lane] : lanes_) {
     if (lane.node == node) {
       change(id).is_enrolled = is_enrolled;
+      change(id).witnessing = witnessing;
+      note_enrolment(lane);
     }
   }
-  if (is_enrolled) {
-    enrolled_.insert(node);
-  } else {
-    enrolled_.erase(node);
-  }
+}
+
+void Lanes::note_enrolment(const records::LaneRow& row) {
+  const auto note = [&](std::set<NodeId>& nodes, bool belongs) {
+    if (belongs) {
+      nodes.insert(row.node);
+    } else {
+      nodes.erase(row.node);
+    }
+  };
+  note(enrolled_, row.is_enrolled);
+  note(witnesses_, row.witnessing != Witnessing::kNo);
+  note(dismissed_, row.witnessing == Witnessing::kDismissed);
 }
 
 std::optional<LaneSequence> Lanes::last(const LaneId& lane) const {
@@ -166,9 +188,7 @@ void Lanes::load() {
   reader_.read_all(Table::kShard, keys_.lanes(), &records::decode_lane,
                    [&](ByteView key, const records::LaneRow& row) {
                      lanes_[records::lane_of(key)] = {row};
-                     if (row.is_enrolled) {
-                       enrolled_.insert(row.node);
-                     }
+                     note_enrolment(row);
                    });
   reader_.read_all(Table::kShard, keys_.lost_attachments(), &records::decode_attachment,
                    [&](ByteView key, const records::AttachmentRow& row) {

@@ -54,8 +54,16 @@ class Lanes {
   void forget(NodeId node) { remove_former_lanes({.node = node}); }
   // An enrolment outlasts the node's attachments and processes (records::Enrolment).
   [[nodiscard]] const std::set<NodeId>& enrolled() const { return enrolled_; }
-  [[nodiscard]] std::vector<NodeId> attached_and_enrolled() const;
-  void set_enrolled(NodeId node, bool is_enrolled);
+  // Returns the enrolled nodes that some node may take for witnesses.
+  [[nodiscard]] const std::set<NodeId>& witnesses() const { return witnesses_; }
+  // A SUBACK may need all witnesses but two, so a further one would be a further risk.
+  [[nodiscard]] bool has_room_for_witness() const { return witnesses_.size() < kWitnessesMax; }
+  [[nodiscard]] records::Witnessing witnessing_of(NodeId node) const;
+  // Returns whether the node is an attached witness, and not dismissed.
+  [[nodiscard]] bool may_vouch(NodeId node) const;
+  // Returns all such witnesses if `node` is attached and enrolled, and otherwise none.
+  [[nodiscard]] std::vector<NodeId> witnesses_for(NodeId node) const;
+  void set_enrolled(NodeId node, bool is_enrolled, records::Witnessing witnessing);
 
   // Returns the last accepted sequence of a lane, or nothing if the lane has no row. A shard needs
   // no attachment: its lane begins with its first message.
@@ -71,6 +79,8 @@ class Lanes {
   [[nodiscard]] bool has_slices_left() const;
 
  private:
+  static constexpr std::size_t kWitnessesMax = 5;
+
   struct Lane : records::LaneRow {
     bool dirty = false;
   };
@@ -78,6 +88,7 @@ class Lanes {
   // Returns the row of a lane, which may be new, and has it written at the next flush.
   [[nodiscard]] records::LaneRow& change(const records::LaneId& lane);
   void remove_former_lanes(const records::AttachmentRow& attaching);
+  void note_enrolment(const records::LaneRow& row);
 
   const records::Keys& keys_;
   StateReader& reader_;
@@ -86,6 +97,8 @@ class Lanes {
   std::map<records::Attachment, NodeId> lost_;
   std::map<records::LaneId, Lane> lanes_;
   std::set<NodeId> enrolled_;
+  std::set<NodeId> witnesses_;
+  std::set<NodeId> dismissed_;
 };
 
 }  // namespace godwit::shard

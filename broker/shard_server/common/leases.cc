@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/encoding/edge_ids.h"
 #include "broker/records/message_record.h"
 #include "broker/shard_server/common/mutant.h"
 
@@ -235,18 +234,18 @@ GrantedLeases::Allowed GrantedLeases::of(NodeId node) const {
   return found != nodes_.end() ? found->second : Allowed{begin_, begin_, {}};
 }
 
-bool GrantedLeases::is_revoked(NodeId node, const std::set<NodeId>& enrolled) const {
+bool GrantedLeases::is_revoked(NodeId node, const std::set<NodeId>& witnesses) const {
   const auto its = revoking_.find(node);
   const auto may_vouch = [&](NodeId witness) {
-    return !is_edge(witness) && (its == revoking_.end() || !its->second.done.contains(witness));
+    return its == revoking_.end() || !its->second.done.contains(witness);
   };
-  return std::cmp_less(std::ranges::count_if(enrolled, may_vouch), kVouchesMin) ||
+  return std::cmp_less(std::ranges::count_if(witnesses, may_vouch), kVouchesMin) ||
          planted(Mutant::kSkipsWithoutRevoking);
 }
 
 bool GrantedLeases::may_rely_on_less(NodeId node, LogIndex index,
-                                     const std::set<NodeId>& enrolled) const {
-  return enrolled.contains(node) && of(node).known < index && !is_revoked(node, enrolled);
+                                     const std::set<NodeId>& witnesses) const {
+  return of(node).known < index && !is_revoked(node, witnesses);
 }
 
 bool GrantedLeases::has_lost_sessions(NodeId node, Instant now, Duration length) const {

@@ -177,11 +177,11 @@ class GrantedLeases {
     std::set<NodeId> done;
   };
   [[nodiscard]] std::map<NodeId, Revoking>& revoking() { return revoking_; }
-  // Returns true if too few of the `enrolled` nodes can still vouch for the node's routes.
-  [[nodiscard]] bool is_revoked(NodeId node, const std::set<NodeId>& enrolled) const;
-  // Returns true if witnesses may let the node rely on routes that end before `index`.
+  // Returns true if too few of the witnesses can still vouch for the node's routes.
+  [[nodiscard]] bool is_revoked(NodeId node, const std::set<NodeId>& witnesses) const;
+  // Returns true if witnesses may let an enrolled node rely on routes that end before `index`.
   [[nodiscard]] bool may_rely_on_less(NodeId node, raft::LogIndex index,
-                                      const std::set<NodeId>& enrolled) const;
+                                      const std::set<NodeId>& witnesses) const;
   [[nodiscard]] Instant routes_granted_at(NodeId node) const { return of(node).routes; }
   void forget(NodeId node) {
     nodes_.erase(node);

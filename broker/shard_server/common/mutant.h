@@ -58,6 +58,10 @@ enum class Mutant : std::uint32_t {
   kFrontsForget = 516,        // The fronts lose a shard's routes while its replica is renewed.
   kConvertsWithoutLog = 531,  // A store changes its mode without its unsaved entries.
   kDemotedLeaderStays = 532,  // A leader that is to lose its vote does not hand over.
+  // These bugs need a spread cluster, and tests/sim/spread finds them.
+  kKeepsDroppedMarker = 551,    // A start takes the marker of a dropped replica for a loss.
+  kProgressIgnoresDrops = 552,  // A store that has dropped a replica looks like an old copy.
+  kMovesMakeUnready = 553,      // A node is not ready while a replica moves to it.
   // These bugs break P-23, and tests/sim/server finds them.
   kAppendsWithoutPayload = 601,   // A follower acknowledges an entry whose payload it lacks.
   kSnapshotWithoutPayload = 602,  // A snapshot is installed without its payloads.
@@ -73,6 +77,8 @@ enum class Mutant : std::uint32_t {
   kOutlineSkipsGap = 614,          // An edge node that is too far behind gets only what is kept.
   kSkipsWithoutRevoking = 615,     // SUBACK does not wait for the witnesses of a silent node.
   kIgnoresRouteEpochs = 616,       // A node relies on witnesses that have revoked its routes.
+  kReplicaTakesOverEarly = 617,    // A new replica replaces an outline that is ahead of it.
+  kOutlineBeginsEmpty = 618,       // The fronts lose a shard's routes with its replica's vote.
 
   // tests/sim/storm finds this bug.
   kIgnoresDelays = 395,  // A node counts as dead in spite of its delay note.

@@ -53,11 +53,11 @@ Probe::Probe(MetricSheet& sheet)
       lanes_lost_(&sheet.add({kCounter, "godwit_lanes_lost_total",
                               "Shards that take no publishes of this process any more."})),
       outlines_(&sheet.add(
-          {kGauge, "godwit_outlines", "Shards of which this edge node has the whole outline."})),
+          {kGauge, "godwit_outlines", "Shards of which this node follows the whole outline."})),
       outlines_loaded_(&sheet.add({kCounter, "godwit_outlines_loaded_total",
-                                   "Whole outlines that this edge node has received."})),
+                                   "Whole outlines that this node has received."})),
       outlines_sent_(&sheet.add(
-          {kCounter, "godwit_outlines_sent_total", "Whole outlines made for edge nodes."})),
+          {kCounter, "godwit_outlines_sent_total", "Whole outlines made for other nodes."})),
       shards_down_(
           &sheet.add({kGauge, "godwit_shards_down",
                       "Shards without a reachable leader, beside which this node serves."})),

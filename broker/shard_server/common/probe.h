@@ -76,11 +76,8 @@ class Probe {
     return leaders_lost_.at(static_cast<std::size_t>(why))->read();
   }
   void outline_sent() { outlines_sent_->increment(); }
-  void outline_loaded() {
-    outlines_loaded_->increment();
-    outlines_->increment();
-  }
-  void outline_lost() { outlines_->decrement(); }
+  void outline_loaded() { outlines_loaded_->increment(); }
+  void outlines_are(std::int64_t count) { outlines_->set(count); }
   [[nodiscard]] std::int64_t outlines_loaded() const { return outlines_loaded_->read(); }
   void shards_down_are(std::int64_t count) { shards_down_->set(count); }
   void lane_lost() { lanes_lost_->increment(); }

@@ -66,8 +66,8 @@ struct ServerLimits {
   std::size_t copy_bytes_per_second = SIZE_MAX;  // Limit for the payloads of arriving snapshots.
   Duration payload_sweep_interval = std::chrono::seconds(1);
 
-  // While the cluster has edge nodes, a replica keeps this much of the latest changes to its
-  // outline. A leader keeps up to eight times as much for an edge node that is behind.
+  // While other nodes follow its outline, a replica keeps this much of the latest changes to it. A
+  // leader keeps up to eight times as much for a node that is behind.
   std::size_t outline_history_bytes_max = std::size_t{1} << 20U;
   std::size_t outline_piece_bytes = std::size_t{256} << 10U;  // One change may make it longer.
   // A snapshot travels in chunks of this size; one row may make a chunk longer.
@@ -91,10 +91,11 @@ struct ServerIdentity {
   Instant started;
   std::uint32_t level = 1;  // The feature level that the store is marked with; it only rises.
   bool is_edge = false;     // The node has no disk, and only outlines of the shards.
+  bool is_spread = false;   // Each shard has three copies; see membership::State::is_spread.
 };
 
-// A shard without a replica on this node has a Raft core with this id. No message is addressed to
-// it, so it knows no leader and writes nothing.
+// Unless the cluster is spread, a shard that waits for its replica has a Raft core with this id. No
+// message is addressed to it, so it knows no leader and writes nothing.
 inline constexpr raft::ReplicaId kNoReplica{UINT64_MAX};
 
 [[nodiscard]] constexpr raft::GroupId group_of(ShardId shard) {

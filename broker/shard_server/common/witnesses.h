@@ -1,5 +1,5 @@
 // Witnesses let a node rely on the routes of a shard whose leader it does not hear (P-1). They are
-// the storage nodes that the shard's log has enrolled.
+// up to five storage nodes that the shard's log has appointed.
 //
 // A witness has a route epoch for each node and shard. Before a leader sends a SUBACK without an
 // enrolled node, all witnesses but two must have raised that epoch. So a node has every

@@ -1,4 +1,4 @@
-// OutlineFeeds are the edge nodes to which a leader sends the outline of its shard, and how far
+// OutlineFeeds are the nodes to which a leader sends the outline of its shard, and how far
 // each has got. server/routes/outline_exchange.h moves them on.
 //
 // Owned by a leadership, used on its thread. Pure.
@@ -9,6 +9,7 @@
 #include <map>
 #include <string>
 
+#include "base/encoding/edge_ids.h"
 #include "broker/records/peers/outline.h"
 #include "cluster/raft/types/ids.h"
 
@@ -28,6 +29,15 @@ class OutlineFeeds {
  public:
   [[nodiscard]] std::map<NodeId, OutlineFeed>& all() { return all_; }
 
+  void hear(NodeId node, const records::OutlineRequest& request) {
+    if (request.number == 0) {
+      all_.erase(node);
+    } else {
+      all_[node] = {request.number, raft::LogIndex(request.index)};
+    }
+  }
+  // Returns whether the node follows the outline and no replica, as far as is known here.
+  [[nodiscard]] bool has(NodeId node) const { return is_edge(node) || all_.contains(node); }
   // Returns whether the node was sent a whole outline, and gets its changes.
   [[nodiscard]] bool follows(NodeId node) const {
     const auto found = all_.find(node);

@@ -183,7 +183,8 @@ bool Replies::all_know(raft::LogIndex routes, Instant now) const {
   };
   const std::set<NodeId>& enrolled = replica_.shard().lanes().enrolled();
   const auto relies_on_less = [&](NodeId node) {
-    return node != self_ && granted_leases_.may_rely_on_less(node, routes, enrolled);
+    return node != self_ &&
+           granted_leases_.may_rely_on_less(node, routes, replica_.shard().lanes().witnesses());
   };
   return std::ranges::none_of(enrolled, relies_on_less) &&
          std::ranges::all_of(replica_.shard().lanes().attachments(),
@@ -201,9 +202,11 @@ bool Replies::all_know(const Subscribed& one, Instant now) const {
 }
 
 bool Replies::waits_for(NodeId node, Instant now) const {
+  const shard::Lanes& lanes = replica_.shard().lanes();
   return std::ranges::any_of(subscribed_, [&](const Subscribed& one) {
     return !granted_leases_.knows_routes(node, one.routes, now) ||
-           granted_leases_.may_rely_on_less(node, one.routes, replica_.shard().lanes().enrolled());
+           (lanes.enrolled().contains(node) &&
+            granted_leases_.may_rely_on_less(node, one.routes, lanes.witnesses()));
   });
 }
 

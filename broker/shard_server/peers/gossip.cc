@@ -62,6 +62,16 @@ std::vector<records::NodeStatus> Gossip::told() const {
   return all;
 }
 
+std::vector<records::NodeStatus> Gossip::lacked_by(NodeId node) const {
+  std::vector<records::NodeStatus> some;
+  for (const auto& [other, member] : members_) {
+    if (member.status.version > 0 && (other == self_ || !says_it_reaches(node, other))) {
+      some.push_back(member.status);
+    }
+  }
+  return some;
+}
+
 std::optional<NodeId> Gossip::way_to(NodeId node) const {
   if (!members_.contains(node)) {
     return std::nullopt;  // Another node may still report that it reaches a former member.

@@ -47,6 +47,8 @@ class Gossip {
   bool hear(const records::NodeStatus& status, Instant now);
   // Returns all known statuses, to be sent to another node.
   [[nodiscard]] std::vector<records::NodeStatus> told() const;
+  // Returns only this node's status, that of `node`, and those of the nodes that it does not reach.
+  [[nodiscard]] std::vector<records::NodeStatus> lacked_by(NodeId node) const;
 
   // Returns a node that this one reaches and that reaches `node`, if one is known.
   [[nodiscard]] std::optional<NodeId> way_to(NodeId node) const;

@@ -36,6 +36,11 @@ class Reads {
   };
 
   void wait(const Reader& reader) { next_.push_back(reader); }
+  // Gives up the running round. Its readers join the next one.
+  void begin_anew() {
+    next_.insert(next_.begin(), current_.begin(), current_.end());
+    current_.clear();
+  }
   // Returns the shards to query now, under number(). A shard that has not replied is queried again
   // at intervals, because its leader may have changed.
   [[nodiscard]] std::vector<ShardId> to_ask(const std::vector<ShardId>& all, Instant now);

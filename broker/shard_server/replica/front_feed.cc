@@ -72,6 +72,10 @@ void take_back(ShardId shard, const FrontCopy& surplus, std::uint16_t thread_cou
 
 Result<void, shard::ApplyError> replace_front_copy(FrontCopy before, shard::Shard& shard,
                                                    std::uint16_t thread_count, Answers& answers) {
+  if (before.has_unnamed_routes) {
+    // No front sees the gap, because the table takes all changes of a turn at once.
+    answers.tell_every(thread_count, records::RoutesSwept{shard.id(), UINT32_MAX});
+  }
   for_each_route_of(shard, [&](const RouteTold& one) {
     --before.routes[{one.tenant, one.filter}];
   });

@@ -31,17 +31,18 @@ struct FrontCopy {
   using Name = std::pair<TenantId, std::string>;
   std::map<Name, std::int64_t> routes;  // Number of subscriptions, by filter.
   std::set<Name> retained;              // Topics.
+  bool has_unnamed_routes = false;      // `routes` has only the shared groups, as in an outline.
 };
 [[nodiscard]] Result<FrontCopy, shard::ApplyError> front_copy_of(shard::Shard& shard);
 // Takes these routes and retained messages from the fronts. A negative number adds routes.
 void take_back(ShardId shard, const FrontCopy& surplus, std::uint16_t thread_count,
                Answers& answers);
 
-// When a replica is renewed, the fronts keep their copy of the former one, because leases and reads
-// rely on it. They get the difference when the new replica has come as far.
+// When a new replica replaces a former one or an outline, the fronts keep their copy, because
+// leases and reads rely on it. They get the difference when the new replica has come as far.
 struct KeptCopy {
   FrontCopy copy;
-  raft::LogIndex until;  // The last entry that the former replica had applied.
+  raft::LogIndex until;  // The last entry of which the fronts have everything.
 };
 
 // Tells the fronts, which hold `before`, the routes and retained messages that the shard has now.

@@ -18,48 +18,64 @@ namespace godwit::shard_server {
 
 class KnownShard {
  public:
-  // Without a replica the shard gets an outline. Its leader then counts the receivers of batches.
+  // Without a replica the shard follows its outline. Its leader then counts the receivers of
+  // batches.
   KnownShard(ShardId shard, ShardReplica* replica, const ServerIdentity& identity,
              const ServerLimits& limits)
       : id_(shard),
+        identity_(identity),
         client_(shard, limits,
                 Lane(identity.process,
-                     [replica](std::string_view record) {
-                       return replica != nullptr ? replica->receivers_of(record) : 0;
+                     [this](std::string_view record) {
+                       return replica_ != nullptr ? replica_->receivers_of(record) : 0;
                      })),
-        replica_(replica) {
-    if (replica == nullptr) {
-      outline_.emplace(shard, identity.thread_count);
-    }
-  }
+        replica_(replica),
+        outline_(shard, identity.thread_count) {}
+  KnownShard(const KnownShard&) = delete;
+  KnownShard& operator=(const KnownShard&) = delete;
 
   [[nodiscard]] ShardId id() const { return id_; }
   [[nodiscard]] ShardClient& client() { return client_; }
   [[nodiscard]] const ShardClient& client() const { return client_; }
-  // Returns null on a node that has a replica.
-  [[nodiscard]] Outline* outline() { return outline_ ? &*outline_ : nullptr; }
+  [[nodiscard]] bool follows_outline() const { return replica_ == nullptr; }
+  // An outline that is not followed knows only the leader.
+  [[nodiscard]] Outline& outline() { return outline_; }
+  [[nodiscard]] const Outline& outline() const { return outline_; }
+  // Changes the source; null means the outline. What the fronts have yet to confirm stays due.
+  void follow(ShardReplica* replica) {
+    FrontRoutes told = front_routes();
+    replica_ = replica;
+    front_routes() = std::move(told);
+  }
 
   // Returns the last entry whose routes and retained messages the fronts were sent.
   [[nodiscard]] raft::LogIndex applied() const {
-    return outline_ ? outline_->index() : replica_->applied();
+    return follows_outline() ? outline_.index() : replica_->applied();
   }
   [[nodiscard]] FrontRoutes& front_routes() {
-    return outline_ ? outline_->front_routes() : replica_->front_routes();
+    return follows_outline() ? outline_.front_routes() : replica_->front_routes();
+  }
+  // Has each front confirm the routes up to `applied`.
+  void await_fronts(Answers& answers) {
+    front_routes().told(applied());
+    answers.tell_every(identity_.thread_count, records::RoutesTold{{}, id_, applied().value()});
   }
   [[nodiscard]] raft::LogIndex known_routes() { return front_routes().known(applied()); }
   [[nodiscard]] records::Epoch last_epoch() const {
-    return outline_ ? outline_->last_epoch() : replica_->shard().last_epoch();
+    return follows_outline() ? outline_.last_epoch() : replica_->shard().last_epoch();
   }
-  // Returns the nodes that are attached and enrolled as of `applied`.
-  [[nodiscard]] std::vector<NodeId> enrolled() const {
-    return outline_ ? outline_->enrolled() : replica_->shard().lanes().attached_and_enrolled();
+  // Returns the witnesses that this node may count on as of `applied`.
+  [[nodiscard]] std::vector<NodeId> witnesses() const {
+    return follows_outline() ? outline_.witnesses()
+                             : replica_->shard().lanes().witnesses_for(identity_.node);
   }
 
  private:
   const ShardId id_;
+  const ServerIdentity& identity_;
   ShardClient client_;
   ShardReplica* replica_;
-  std::optional<Outline> outline_;
+  Outline outline_;
 };
 
 // The table of all shards. A shard is busy once it is handed out for a change.

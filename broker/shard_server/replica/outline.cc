@@ -16,6 +16,34 @@ bool Outline::hear(NodeId from, const records::LeaderNews& news) {
   return true;
 }
 
+void Outline::take_over(const KeptCopy& copy, bool is_exact, Instant now) {
+  reached_ = copy.until;
+  index_ = is_exact ? copy.until : raft::LogIndex();
+  generation_ = is_exact ? 0 : generation_;  // A replica tells its routes under generation 0.
+  loads_since_ = now;
+  for (const auto& [name, members] : copy.copy.routes) {
+    if (mqtt::TopicFilter::from_checked(name.second).is_shared()) {
+      groups_.emplace_hint(groups_.end(), name, members);
+    }
+  }
+  for (const FrontCopy::Name& name : copy.copy.retained) {
+    topics_.emplace_hint(topics_.end(), name, Topic{generation_});
+  }
+  topics_pruned_ = topics_.size();
+}
+
+KeptCopy Outline::hand_over() {
+  KeptCopy kept{{.routes = std::exchange(groups_, {}), .has_unnamed_routes = true}, reached_};
+  while (!topics_.empty()) {
+    kept.copy.retained.insert(kept.copy.retained.end(),
+                              std::move(topics_.extract(topics_.begin()).key()));
+  }
+  loaded_groups_.clear();
+  index_ = {};
+  ++request_;
+  return kept;
+}
+
 records::OutlineRequest Outline::request() {
   part_ = 0;
   return {shard_, ++request_, index_.value()};
@@ -23,6 +51,9 @@ records::OutlineRequest Outline::request() {
 
 bool Outline::take(const records::OutlinePiece& piece, Instant now, Answers& answers) {
   if (piece.part == 1) {
+    if (piece.from < reached_.value()) {
+      return false;  // The sender is behind the replica that this node had.
+    }
     begin_load(now, answers);
   } else if (piece.part == 0 ? !is_whole() || piece.from != index_.value() || piece.to < piece.from
                              : piece.part != part_ + 1) {
@@ -37,8 +68,8 @@ bool Outline::take(const records::OutlinePiece& piece, Instant now, Answers& ans
     }
   });
   index_ = raft::LogIndex(piece.to);
-  last_epoch_ = piece.last_epoch;
-  enrolled_ = piece.enrolled;
+  reached_ = std::max(reached_, index_);
+  know(piece.last_epoch, piece.witnesses);
   if (piece.part > 0 && is_whole()) {
     end_load(answers);
   }

@@ -1,4 +1,4 @@
-// An Outline is what an edge node has of a shard in place of a replica: who leads it, and its
+// An Outline is what a node has of a shard in place of a replica that votes: who leads it, and its
 // routes and retained messages as of a log index (docs/internals/outlines.md). The fronts hold the
 // routes and messages. This class keeps only what it needs to take them away again.
 //
@@ -24,6 +24,12 @@ class Outline {
   [[nodiscard]] bool hear(NodeId from, const records::LeaderNews& news);
   [[nodiscard]] std::optional<NodeId> leader() const { return leader_; }
 
+  // Takes the place of a replica, whose routes and retained messages the fronts hold as `copy`
+  // says. If `is_exact`, they are those of its last entry, and the outline continues from there.
+  void take_over(const KeptCopy& copy, bool is_exact, Instant now);
+  // Gives way to a replica, and returns what the fronts hold.
+  [[nodiscard]] KeptCopy hand_over();
+
   // Returns a new request for the leader. Pieces for earlier requests are of no use from now on.
   [[nodiscard]] records::OutlineRequest request();
   [[nodiscard]] bool has_asked_for(const records::OutlinePiece& piece) const {
@@ -36,7 +42,11 @@ class Outline {
   [[nodiscard]] raft::LogIndex index() const { return index_; }
   [[nodiscard]] bool is_whole() const { return index_ != raft::LogIndex(); }
   [[nodiscard]] records::Epoch last_epoch() const { return last_epoch_; }
-  [[nodiscard]] const std::vector<NodeId>& enrolled() const { return enrolled_; }
+  [[nodiscard]] const std::vector<NodeId>& witnesses() const { return witnesses_; }
+  void know(records::Epoch last_epoch, std::vector<NodeId> witnesses) {
+    last_epoch_ = last_epoch;
+    witnesses_ = std::move(witnesses);
+  }
   [[nodiscard]] FrontRoutes& front_routes() { return front_routes_; }
 
  private:
@@ -61,8 +71,9 @@ class Outline {
   Instant loads_since_ = Instant::min();
   std::uint32_t generation_ = 0;
   raft::LogIndex index_;
+  raft::LogIndex reached_;  // Leases may rely on this entry, even during a load.
   records::Epoch last_epoch_;
-  std::vector<NodeId> enrolled_;
+  std::vector<NodeId> witnesses_;
   FrontRoutes front_routes_;
   Groups groups_;         // As the fronts have them.
   Groups loaded_groups_;  // These replace them at the end of a load.

@@ -1,5 +1,5 @@
 // The OutlineHistory of a replica has the latest changes to its routes and retained messages, by
-// log index. Followers keep it too, so the next leader continues where an edge node is.
+// log index. Followers keep it too, so the next leader continues where a node is.
 //
 // Owned by a LocalShard, used on the shard server's thread. Pure.
 #pragma once
@@ -19,7 +19,7 @@ class OutlineHistory {
 
   // Adds the entry that the replica has just applied. After a gap the history begins anew.
   void add(const ShardReplica& replica, Instant now);
-  // Drops the oldest changes beyond `bytes_max`. An edge node waits for those after `needed`, and
+  // Drops the oldest changes beyond `bytes_max`. Some node waits for those after `needed`, and
   // they may take eight times as much.
   void trim(std::size_t bytes_max, raft::LogIndex needed, Instant now);
 

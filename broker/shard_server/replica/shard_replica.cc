@@ -64,6 +64,8 @@ Result<void, shard::ApplyError> ShardReplica::apply(const raft::Entry& entry,
                                                     const raft::Configuration& configuration,
                                                     Instant now) {
   effects_.clear();
+  // All nodes of a spread cluster trace their replicas, and an event must be reported only once.
+  effects_.traces = identity_.is_spread && follows_ ? nullptr : traces_;
   applied_ = {entry.position(), configuration};
   if (entry.kind == raft::EntryKind::kCommand) {
     auto applied = shard().apply(entry.index.value(), entry.bytes(), effects_);

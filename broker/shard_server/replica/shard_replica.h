@@ -55,7 +55,7 @@ class ShardReplica {
                                         const raft::Configuration& configuration, Instant now);
   // Returns the effects of the last applied entry.
   [[nodiscard]] const shard::Effects& effects() const { return effects_; }
-  void set_traces(std::shared_ptr<const session::Traces> all) { effects_.traces = std::move(all); }
+  void set_traces(std::shared_ptr<const session::Traces> all) { traces_ = std::move(all); }
   // Returns the last entry that the state contains. The Raft core counts the entries of a snapshot
   // as applied earlier, before the snapshot's rows are loaded.
   [[nodiscard]] raft::LogIndex applied() const { return applied_.last.index; }
@@ -109,6 +109,7 @@ class ShardReplica {
   bool follows_ = false;
   FrontRoutes front_routes_;
   raft::LogIndex routes_;
+  std::shared_ptr<const session::Traces> traces_;
   shard::Effects effects_;
 };
 

@@ -199,7 +199,7 @@ void BatchExchange::read_as_leader(NodeId from, PeerBatch& peer_batch) {
     if (Leadership* leadership = records::is_shard_lane(batch.batch.lane)
                                      ? needs_.shards.leadership(batch.to)
                                      : listening_to(from, batch.to)) {
-      if (is_edge(from)) {
+      if (!records::is_shard_lane(batch.batch.lane) && leadership->feeds().has(from)) {
         leadership->propose_uncounted(std::move(batch.batch));
       } else {
         leadership->propose(std::move(batch.batch));

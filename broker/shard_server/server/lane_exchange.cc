@@ -79,10 +79,10 @@ void LaneExchange::leads(LocalShard& local) {
   if (planted(Mutant::kOutboxNotResent)) {
     return;
   }
-  for (LocalShard& other : shards_) {
-    resend(local, other.id);
-    if (other.id != local.id && other.leadership) {
-      resend(other, local.id);
+  for (const KnownShard& other : shards_.known()) {
+    resend(local, other.id());
+    if (other.id() != local.id && shards_.leadership(other.id()) != nullptr) {
+      resend(shards_.at(other.id()), local.id);
     }
   }
 }

@@ -95,6 +95,14 @@ void LeaseExchange::keep(Instant now) {
   tell_fronts();
 }
 
+// Heartbeats cause enough turns on a node with votes. In a spread cluster a node may have none.
+Instant LeaseExchange::next_deadline() const {
+  if (shards_.identity().is_edge) {
+    return next_look_;
+  }
+  return shards_.identity().is_spread ? next_look_ + 2 * kLookInterval : kNever;
+}
+
 void LeaseExchange::grant(NodeId node, LeaseRequest& request, Instant now) {
   for (std::size_t number = 0; number < request.replies.size(); ++number) {
     Reply& reply = request.replies[number];
@@ -102,6 +110,11 @@ void LeaseExchange::grant(NodeId node, LeaseRequest& request, Instant now) {
       continue;
     }
     const ShardId shard(static_cast<std::uint16_t>(number));
+    if (!shards_.holds(shard)) {
+      reply = Reply::kFinal;
+      --request.open;
+      continue;
+    }
     const raft::Raft& core = shards_.core(shard);
     const auto confirmed = core.quorum_confirmed_at();
     const bool is_leader =
@@ -138,10 +151,13 @@ void LeaseExchange::grant(NodeId node, LeaseRequest& request, Instant now) {
 // A node that is still being filled could not use the lease, and yet each SUBSCRIBE would have to
 // wait for its end.
 bool LeaseExchange::follows_closely(ShardId shard, NodeId node) const {
-  if (is_edge(node)) {
-    return shards_.leadership(shard)->feeds().follows(node) || planted(Mutant::kLeasesLoadingEdge);
+  if (const OutlineFeeds& feeds = shards_.leadership(shard)->feeds(); feeds.has(node)) {
+    return feeds.follows(node) || planted(Mutant::kLeasesLoadingEdge);
   }
   const raft::Raft& core = shards_.core(shard);
+  if (shards_.identity().is_spread) {
+    return membership::votes_on(core.configuration(), node);
+  }
   return std::ranges::none_of(core.configuration().learners(), [&](const raft::Member& learner) {
     return learner.node == node && !keeps_up(core, learner.replica, core.configuration_index());
   });
@@ -180,7 +196,7 @@ void LeaseExchange::look_at_readiness(Instant now) {
     led = has_leader ? now : led;
     const bool serves = has_leader && is_fresh(shard, now) && has_caught_up(shard, now);
     const bool pauses = held_.may_own(shard, now) && now < led + kElectionGrace;
-    const bool is_spared = !serves && held_.may_skip(shard, now) && !known.enrolled().empty();
+    const bool is_spared = !serves && held_.may_skip(shard, now) && !known.witnesses().empty();
     const bool is_down = is_spared && !held_.may_own(shard, now);
     known.client().set_down(is_down, router_.to_fronts());
     down += is_down ? 1 : 0;
@@ -222,7 +238,8 @@ void LeaseExchange::ask(Instant now) {
     draft.lease_request = request;
     draft.lease_length = std::chrono::ceil<std::chrono::milliseconds>(held_.length());
     draft.lease_fresh_length = std::chrono::ceil<std::chrono::milliseconds>(held_.fresh_length());
-    draft.statuses = peers_.gossip().told();
+    draft.statuses =
+        shards_.identity().is_spread ? peers_.gossip().lacked_by(node) : peers_.gossip().told();
     if (shards_.identity().is_edge) {  // The storage nodes pass the others on.
       std::erase_if(draft.statuses,
                     [&](const auto& one) { return one.node != shards_.identity().node; });
@@ -317,11 +334,12 @@ void LeaseExchange::hear(NodeId from, const records::Lease& lease) {
 // --- routes --------------------------------------------------------------------------------------
 
 void LeaseExchange::applied(LocalShard& local, Instant now) {
+  if (local.known.follows_outline()) {
+    return;
+  }
   const raft::LogIndex index = local.replica->applied();
   if (local.replica->routes_changed_at() == index) {
-    local.replica->front_routes().told(index);
-    router_.to_fronts().tell_every(shards_.identity().thread_count,
-                                   records::RoutesTold{{}, local.id, index.value()});
+    local.known.await_fronts(router_.to_fronts());
     if (local.leadership) {
       with_new_routes_.push_back(local.id);
     }
@@ -345,7 +363,9 @@ void LeaseExchange::heard(ShardId shard, const records::RoutesTold& routes) {
 
 void LeaseExchange::hurry_routes() {
   for (const ShardId shard : std::exchange(with_new_routes_, {})) {
-    shards_.driver().tell_commit(group_of(shard));
+    if (shards_.holds(shard)) {
+      shards_.driver().tell_commit(group_of(shard));
+    }
   }
 }
 

@@ -44,7 +44,7 @@ class LeaseExchange {
   }
   // Grants the requested leases, acts on expired ones, and tells the fronts. Call it in each turn.
   void keep(Instant now);
-  [[nodiscard]] Instant next_look() const { return next_look_; }
+  [[nodiscard]] Instant next_deadline() const;
   [[nodiscard]] Leases& held() { return held_; }
   // Returns whether clients of this node can have sessions in every shard that is not down.
   [[nodiscard]] bool is_ready() const { return is_ready_; }

@@ -110,10 +110,36 @@ Result<std::unique_ptr<ShardReplica>, shard::ApplyError> LocalShards::read(
 void LocalShards::add(std::unique_ptr<ShardReplica> replica, FoundReplica found) {
   KnownShard& known = known_.add(replica.get(), identity_, limits_);
   CHECK(known.id() == replica->shard().id());
-  all_.emplace_back(std::move(replica), known);
+  by_shard_.push_back(&all_.emplace_back(std::move(replica), known));
   holdings_.emplace_back();
   driver_.add({found.group, found.id == raft::ReplicaId() ? kNoReplica : found.id},
               std::move(found.recovered));
+}
+
+void LocalShards::set_held(ShardId shard, bool is_held) {
+  if (holds(shard) == is_held) {
+    return;
+  }
+  std::list<LocalShard>& from = is_held ? hidden_ : all_;
+  std::list<LocalShard>& to = is_held ? all_ : hidden_;
+  const auto local = std::ranges::find(from, shard, &LocalShard::id);
+  CHECK(local != from.end() && local->known.follows_outline());
+  to.splice(std::ranges::lower_bound(to, shard, {}, &LocalShard::id), from, local);
+  by_shard_[shard.value()] = is_held ? &*local : nullptr;
+  holdings_[shard.value()] = {};
+  local->history = {};
+}
+
+void LocalShards::saved(ShardId shard) {
+  (holds(shard) ? at(shard) : *std::ranges::find(hidden_, shard, &LocalShard::id)).replica->saved();
+}
+
+void LocalShards::set_traces(const std::shared_ptr<const session::Traces>& traces) {
+  for (const auto* some : {&all_, &hidden_}) {
+    for (const LocalShard& local : *some) {
+      local.replica->set_traces(traces);
+    }
+  }
 }
 
 Leadership* LocalShards::leadership(ShardId shard) {
@@ -122,7 +148,7 @@ Leadership* LocalShards::leadership(ShardId shard) {
 }
 
 std::optional<NodeId> LocalShards::leader_of(ShardId shard) const {
-  if (identity_.is_edge && shard.value() < known_.size()) {
+  if (shard.value() < known_.size() && known_.at(shard).follows_outline()) {
     return known_.at(shard).client().leader();
   }
   const replica::Group* group = driver_.find_group(group_of(shard));

@@ -1,12 +1,13 @@
 // LocalShards is the table of this process's replicas, with the driver of their Raft groups. An
-// edge node has none. What a node has of every shard, with or without a replica, is in `known()`.
+// edge node has none, and in a spread cluster they come and go. What a node has of every shard,
+// with or without a replica, is in `known()`.
 //
 // Owned by the shard server, used on its thread. Pure.
 #pragma once
 
 #include <algorithm>
-#include <deque>
 #include <functional>
+#include <list>
 #include <memory>
 #include <optional>
 #include <string>
@@ -35,8 +36,11 @@ struct ServerPorts {
 
 // A shard of which this process has a replica, and which it may lead.
 struct LocalShard {
-  LocalShard(std::unique_ptr<ShardReplica> its_replica, KnownShard& known)
-      : id(known.id()), replica(std::move(its_replica)), client(known.client()) {}
+  LocalShard(std::unique_ptr<ShardReplica> its_replica, KnownShard& its_known)
+      : id(its_known.id()),
+        replica(std::move(its_replica)),
+        known(its_known),
+        client(known.client()) {}
 
   // Returns the leadership if it is ready to decide (Leadership::knows_all), or else null.
   [[nodiscard]] Leadership* ready_leadership() {
@@ -51,10 +55,12 @@ struct LocalShard {
 
   const ShardId id;
   const std::unique_ptr<ShardReplica> replica;
+  KnownShard& known;
   ShardClient& client;
   OutlineHistory history;
   std::optional<Leadership> leadership;
-  std::optional<KeptCopy> kept;  // Set while a new replica is behind the one that it replaces.
+  std::optional<KeptCopy>
+      kept;  // Set while a new replica is behind the replica or outline before it.
 };
 
 // Returns "shard 7" or "the meta group".
@@ -86,6 +92,12 @@ class LocalShards {
   void name(NodeId self) { identity_.node = self; }
   // Allows the formats of a feature level. The store must be marked with it already.
   void raise_level(std::uint32_t level) { identity_.level = std::max(identity_.level, level); }
+  void spread() { identity_.is_spread = true; }
+  // Hides a shard whose replica is given up, or shows it again for a new one.
+  void set_held(ShardId shard, bool is_held);
+  // Notes a finished write of a state, whose replica may be given up by now.
+  void saved(ShardId shard);
+  void set_traces(const std::shared_ptr<const session::Traces>& traces);
 
   [[nodiscard]] const ServerIdentity& identity() const { return identity_; }
   [[nodiscard]] const ServerLimits& limits() const { return limits_; }
@@ -99,20 +111,26 @@ class LocalShards {
 
   // A shard is busy once it is handed out for a change, so no role can forget to wake it.
   [[nodiscard]] LocalShard& at(ShardId shard) {
-    CHECK(shard.value() < all_.size());
+    CHECK(holds(shard));
     busy().wake(shard);
-    return all_[shard.value()];
+    return *by_shard_[shard.value()];
   }
   // Returns null without a replica of the shard. Use it for every number that another node has
   // sent.
-  [[nodiscard]] LocalShard* find(ShardId shard) {
-    return shard.value() < all_.size() ? &at(shard) : nullptr;
+  [[nodiscard]] LocalShard* find(ShardId shard) { return holds(shard) ? &at(shard) : nullptr; }
+  [[nodiscard]] bool holds(ShardId shard) const {
+    return shard.value() < by_shard_.size() && by_shard_[shard.value()] != nullptr;
+  }
+  // Returns null unless the fronts follow the replica. Only then do leases and reads say how far
+  // that replica is.
+  [[nodiscard]] LocalShard* current(ShardId shard) {
+    return holds(shard) && !known_.at(shard).follows_outline() ? &at(shard) : nullptr;
   }
   [[nodiscard]] ShardReplica& replica(ShardId shard) { return *at(shard).replica; }
   // Returns null if the shard is not led here.
   [[nodiscard]] Leadership* leadership(ShardId shard);
   [[nodiscard]] const raft::Raft& core(ShardId shard) const {
-    CHECK(shard.value() < all_.size());
+    CHECK(holds(shard));
     return *driver_.find(group_of(shard));
   }
   // Returns the node that leads the shard, or nothing if that is this node or is unknown.
@@ -127,14 +145,19 @@ class LocalShards {
   // Returns the next shard in a ring of all shards.
   [[nodiscard]] ShardId after(ShardId shard) const {
     const auto next = static_cast<std::uint16_t>(shard.value() + 1U);
-    return next < all_.size() ? ShardId(next) : ShardId();
+    return next < size() ? ShardId(next) : ShardId();
   }
   // Visits the busy shards in a ring that begins at `first`.
   template <class Visit>
   void for_each_busy(Visit visit, ShardId first = {}) {
-    if (!all_.empty()) {
-      busy().for_each(first, [&](ShardId shard) { visit(all_[shard.value()]); });
+    if (all_.empty()) {
+      return;
     }
+    busy().for_each(first, [&](ShardId shard) {
+      if (LocalShard* local = by_shard_[shard.value()]) {
+        visit(*local);
+      }
+    });
   }
   [[nodiscard]] BusyShards& busy() { return known_.busy(); }
   [[nodiscard]] auto begin() {
@@ -175,8 +198,11 @@ class LocalShards {
   replica::CommitQueue queue_;
   replica::Driver driver_;
   KnownShards known_;
-  std::deque<LocalShard> all_;
-  std::vector<Holdings> holdings_;  // By shard.
+  std::list<LocalShard> all_;  // In the order of their numbers.
+  // These have empty states. They stay, because the commit thread may still read a former state.
+  std::list<LocalShard> hidden_;
+  std::vector<LocalShard*> by_shard_;  // Null for a hidden one.
+  std::vector<Holdings> holdings_;     // By shard.
   Namesakes namesakes_;
   std::string failure_;
 };

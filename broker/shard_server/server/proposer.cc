@@ -50,6 +50,12 @@ void Proposer::ask(LocalShard& local, Request request, NodeId asker) {
   Answers routed;
   Answers& answers = asker == NodeId() ? router_.to_fronts() : routed;
   if (local.leadership) {
+    if (auto* open = std::get_if<records::Open>(&request.command);
+        open != nullptr && local.leadership->feeds().has(asker)) {
+      // P-17: an outline lacks the epochs of the latest sessions.
+      open->namesake_until =
+          std::max(open->namesake_until, shards_.namesakes().until(open->user_name, local.id));
+    }
     const bool may_register = asker != NodeId() &&
                               std::holds_alternative<records::Open>(request.command) &&
                               has_lease(local.id);
@@ -149,9 +155,9 @@ bool Proposer::is_held(const LocalShard& local) const {
 }
 
 void Proposer::let_shards_rest() {
-  if (shards_.identity().is_edge) {
+  if (shards_.identity().is_edge || shards_.identity().is_spread) {
     shards_.known().for_each_busy([&](const KnownShard& known) {
-      if (!known.client().has_news()) {
+      if (!shards_.holds(known.id()) && !known.client().has_news()) {
         shards_.busy().rest(known.id(), kNever);
       }
     });

@@ -44,7 +44,8 @@ ShardServer::ShardServer(const ServerPorts& ports, const ServerIdentity& identit
                ports.metrics),
       balancer_(shards_, peers_, members_, probe_),
       barriers_(shards_, peers_.sessions(), router_),
-      outlines_({shards_, peers_.sessions(), router_, leases_, probe_}),
+      outlines_({shards_, peers_.sessions(), router_, lanes_, leases_, barriers_,
+                 storage_.sources(), probe_}),
       witnesses_({shards_, peers_.sessions(), leases_.held(), members_}),
       batches_({shards_, peers_, router_, lanes_, performer_, proposer_, leases_, barriers_,
                 outlines_, witnesses_}) {}
@@ -60,7 +61,9 @@ Result<void, shard::ApplyError> ShardServer::add(std::unique_ptr<ShardReplica> r
   }
   storage_.follow_payloads(*replica);
   storage_.payloads().logged(found.group, found.recovered.entries);
+  const ShardId shard = shard_of(found.group);
   shards_.add(std::move(replica), std::move(found));
+  storage_.hide_if_missing(shard, router_.to_fronts());
   return {};
 }
 
@@ -142,6 +145,7 @@ void ShardServer::finish(const Finished& finished) {
   });
   if (finished.has_created) {
     members_.written();
+    holdings_changed_ = true;
   }
 }
 
@@ -203,6 +207,7 @@ void ShardServer::turn() {
   shards_.driver().turn();
   if (peers_.exist()) {
     members_.look(shards_.now());
+    outlines_.follow_votes();
     batches_.ask_own_leaders();
   }
   if (barriers_.has_readers()) {
@@ -256,7 +261,9 @@ std::vector<replica::CommitWork> ShardServer::take_work() {
   std::vector<replica::CommitWork> works = shards_.queue().take();
   for (const replica::CommitWork& work : works) {
     for (const replica::GroupWrite& write : work.writes) {
-      storage_.payloads().logged(write.group, write.persist.entries);
+      if (shards_.driver().find(write.group) != nullptr) {  // This turn may have dropped it.
+        storage_.payloads().logged(write.group, write.persist.entries);
+      }
     }
   }
   return works;
@@ -271,11 +278,9 @@ Instant ShardServer::next_deadline() const {
   if (!members_.takes_part()) {
     return members_.next_deadline();
   }
-  // On a storage node, heartbeats cause the turns that leases need.
-  const Instant leases = shards_.identity().is_edge ? leases_.next_look() : kNever;
-  return std::min({leases, shards_.driver().next_deadline(), proposer_.next_deadline(),
-                   peers_.sessions().next_deadline(), barriers_.next_deadline(),
-                   members_.next_deadline(), storage_.next_deadline()});
+  return std::min({leases_.next_deadline(), shards_.driver().next_deadline(),
+                   proposer_.next_deadline(), peers_.sessions().next_deadline(),
+                   barriers_.next_deadline(), members_.next_deadline(), storage_.next_deadline()});
 }
 
 // --- events of the Raft groups -------------------------------------------------------------------
@@ -291,16 +296,15 @@ void ShardServer::role_changed(raft::GroupId group, const raft::RoleChange& chan
   holdings_changed_ = true;  // Only its leader counts a shard's sessions.
   balancer_.role_changed(local.id, change);
   if (change.role == raft::RoleName::kLeader) {
+    storage_.sources().use_replica(local, router_.to_fronts());
     proposer_.lead(local);
     local.client.serve(shards_.identity().node, router_.to_fronts());
     lanes_.leads(local);
     performer_.resend_wills(local);
   } else {
     local.step_down(router_.to_fronts());
-    local.client.serve(shards_.leader_of(local.id), router_.to_fronts());
-    lanes_.follows(local.id);
-    if (local.client.leader()) {
-      leases_.has_new_leader(local.id);
+    if (!local.known.follows_outline()) {
+      outlines_.follow_leader(local.known);
     }
   }
   outlines_.announce(local);
@@ -329,7 +333,7 @@ void ShardServer::apply(raft::GroupId group, const raft::Entry& entry,
   holdings_changed_ = true;
   const shard::Effects& effects = local.replica->effects();
   storage_.follow_payloads(*local.replica);
-  storage_.feed_fronts(local, router_.to_fronts());
+  storage_.sources().feed_fronts(local, router_.to_fronts());
 
   // The effects are sent before the answers that report the requests as done.
   Answers done;
@@ -406,11 +410,13 @@ bool ShardServer::is_idle() const {
   const bool somebody_will_lead = members_.takes_part() && peers_.reaches_majority() &&
                                   !members_.is_incomplete(shards_.identity().node);
   const auto is_done = [&](const KnownShard& known) {
-    // An edge node keeps a dead leader until the next is elected, so it checks the peer session.
+    // An outline keeps a dead leader until the next is elected, so the peer session counts too.
     const auto leader = known.client().leader();
-    const bool is_led =
-        leader && (!shards_.identity().is_edge || peers_.sessions().is_open(*leader));
-    return known.client().is_idle() || (!is_led && !somebody_will_lead);
+    const bool is_led = leader && (!known.follows_outline() || peers_.sessions().is_open(*leader));
+    // Among many nodes, a shard may be between two leaders while another has lost its majority.
+    const bool was_led =
+        shards_.identity().is_spread && leases_.is_fresh(known.id(), shards_.now());
+    return known.client().is_idle() || (!is_led && !was_led && !somebody_will_lead);
   };
   return std::ranges::all_of(shards_.known(), is_done) && peers_.sessions().is_all_read() &&
          !balancer_.has_to_hand_over() && !members_.is_needed();

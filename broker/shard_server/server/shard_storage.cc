@@ -24,6 +24,7 @@ ShardStorage::ShardStorage(const ServerPorts& ports, LocalShards& shards, PeerNo
     : store_(ports.store),
       shards_(shards),
       peers_(peers),
+      sources_(shards),
       incoming_(shards.queue(), probe),
       meta_(ports.store),
       payloads_({shards.identity(), shards.limits(), ports.store, shards.queue(), shards.driver(),
@@ -71,74 +72,65 @@ bool ShardStorage::load(raft::GroupId group, const raft::SnapshotMeta& applied,
 
 // --- renewal -------------------------------------------------------------------------------------
 
+void ShardStorage::spread(Answers& answers) {
+  if (shards_.identity().is_spread) {
+    return;
+  }
+  shards_.spread();
+  for (const KnownShard& known : shards_.known()) {
+    hide_if_missing(known.id(), answers);
+  }
+}
+
+void ShardStorage::hide_if_missing(ShardId shard, Answers& answers) {
+  const replica::Group* group = shards_.driver().find_group(group_of(shard));
+  if (shards_.identity().is_spread && group != nullptr && group->replica == kNoReplica) {
+    sources_.use_outline(shards_.at(shard), answers);
+    shards_.driver().remove(group_of(shard));
+    shards_.set_held(shard, false);
+  }
+}
+
 void ShardStorage::give_up(raft::GroupId group, storage::Batch& removal, Answers& answers) {
   shards_.driver().remove(group);
   incoming_.give_up(store_, group, removal);
-  if (group != membership::kMetaGroup) {
-    LocalShard& local = shards_.at(shard_of(group));
-    shards_.driver().add({group, kNoReplica}, {});
-    if (local.leadership) {
-      local.client.serve(std::nullopt, answers);
-    }
-    local.step_down(answers);
-    keep_copy(local, local.replica->applied());
-    payloads_.forget(*local.replica, true);
+  if (group == membership::kMetaGroup) {
+    load(group, {}, kNoGeneration);
+    return;
   }
+  LocalShard* local = shards_.find(shard_of(group));
+  if (local == nullptr) {
+    return;
+  }
+  shards_.driver().add({group, kNoReplica}, {});
+  if (local->leadership) {
+    local->client.serve(std::nullopt, answers);
+  }
+  local->step_down(answers);
+  if (shards_.identity().is_spread) {
+    sources_.use_outline(*local, answers);
+  }
+  sources_.keep_copy(*local, local->replica->applied());
+  payloads_.forget(*local->replica, true);
   load(group, {}, kNoGeneration);
-  if (group != membership::kMetaGroup && planted(Mutant::kFrontsForget)) {
-    shards_.at(shard_of(group)).kept->until = {};
-    end_kept_copy(shards_.at(shard_of(group)), answers);
+  if (planted(Mutant::kFrontsForget) && local->kept) {
+    local->kept->until = {};
+    sources_.end_kept_copy(*local, answers);
   }
+  hide_if_missing(local->id, answers);
 }
 
 void ShardStorage::begin(const replica::NewReplica& created) {
   FoundReplica found{.group = created.group, .id = created.replica, .generation = 0};
   found.recovered.applied.configuration = created.members;
+  if (created.group != membership::kMetaGroup) {
+    shards_.set_held(shard_of(created.group), true);
+  }
   if (const auto added = add(found); !added) {
     shards_.fail_with(found.group, added.error().text);
   } else if (load(found.group, found.recovered.applied, found.generation)) {
     shards_.driver().remove(found.group);
     shards_.driver().add({found.group, found.id}, std::move(found.recovered));
-  }
-}
-
-// --- the copies of the fronts --------------------------------------------------------------------
-
-void ShardStorage::feed_fronts(LocalShard& local, Answers& answers) {
-  if (local.kept) {
-    end_kept_copy(local, answers);
-    return;
-  }
-  const shard::Effects& effects = local.replica->effects();
-  const std::uint16_t thread_count = shards_.identity().thread_count;
-  if (local.leadership || !planted(Mutant::kRoutesOnlyAtLeader)) {
-    tell_routes(local.id, effects, thread_count, answers);
-  }
-  if (local.leadership || !planted(Mutant::kRetainedOnlyAtLeader)) {
-    tell_retained(local.id, effects, thread_count, answers);
-  }
-}
-
-void ShardStorage::keep_copy(LocalShard& local, raft::LogIndex until) {
-  if (local.kept) {
-    return;
-  }
-  if (auto copy = front_copy_of(local.replica->shard())) {
-    local.kept = {*std::move(copy), until};
-  } else {
-    shards_.fail_with(group_of(local.id), copy.error().text);
-  }
-}
-
-void ShardStorage::end_kept_copy(LocalShard& local, Answers& answers) {
-  if (local.replica->applied() < local.kept->until) {
-    return;
-  }
-  const auto replaced =
-      replace_front_copy(std::exchange(local.kept, std::nullopt)->copy, local.replica->shard(),
-                         shards_.identity().thread_count, answers);
-  if (!replaced) {
-    shards_.fail_with(group_of(local.id), replaced.error().text);
   }
 }
 
@@ -185,7 +177,7 @@ void ShardStorage::finish(const Finished& finished) {
     if (group == membership::kMetaGroup) {
       meta_.saved();
     } else {
-      shards_.replica(shard_of(group)).saved();
+      shards_.saved(shard_of(group));
     }
   }
   if (finished.rows > 0) {
@@ -254,7 +246,7 @@ void ShardStorage::install(raft::GroupId group, const raft::InstallSnapshot& sna
   LocalShard* local = group == membership::kMetaGroup ? nullptr : &shards_.at(shard_of(group));
   if (local != nullptr) {
     CHECK(!local->leadership);
-    keep_copy(*local, snapshot.meta.last.index);
+    sources_.keep_copy(*local, snapshot.meta.last.index);
     payloads_.forget(*local->replica, false);
   }
   if (!load(group, snapshot.meta, replica::generation_of(snapshot))) {
@@ -262,7 +254,7 @@ void ShardStorage::install(raft::GroupId group, const raft::InstallSnapshot& sna
   }
   incoming_.installed(group);
   if (local != nullptr) {
-    end_kept_copy(*local, answers);
+    sources_.end_kept_copy(*local, answers);
   }
 }
 

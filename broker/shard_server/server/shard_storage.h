@@ -13,6 +13,7 @@
 #include "broker/shard_server/peers/incoming_snapshots.h"
 #include "broker/shard_server/peers/peer_nodes.h"
 #include "broker/shard_server/server/local_shards.h"
+#include "broker/shard_server/server/routes/route_sources.h"
 
 namespace godwit::shard_server {
 
@@ -38,12 +39,15 @@ class ShardStorage {
 
   // --- renewal ---------------------------------------------------------------------------------
 
+  // From now on a shard without a replica has its outline, and no empty stand-in.
+  void spread(Answers& answers);
+  // Does so for a shard that has just been added.
+  void hide_if_missing(ShardId shard, Answers& answers);
   // Stops the replica of a group, if there is one, and adds the removal of its state to `removal`.
   void give_up(raft::GroupId group, storage::Batch& removal, Answers& answers);
   // Starts an empty replica in its place, once that is on the disk.
   void begin(const replica::NewReplica& created);
-  // Passes the effects of an applied entry on to the fronts.
-  void feed_fronts(LocalShard& local, Answers& answers);
+  [[nodiscard]] RouteSources& sources() { return sources_; }
 
   // --- saving ----------------------------------------------------------------------------------
 
@@ -83,16 +87,13 @@ class ShardStorage {
  private:
   // Gives a group the state that the store has under `generation`. Returns false after a failure.
   bool load(raft::GroupId group, const raft::SnapshotMeta& applied, std::uint32_t generation);
-  // Notes what the fronts hold of a state that is about to be replaced.
-  void keep_copy(LocalShard& local, raft::LogIndex until);
-  // Brings the fronts up to date, unless the copy that they keep is still newer than the replica.
-  void end_kept_copy(LocalShard& local, Answers& answers);
   void save_meta();
   void save(ShardReplica& replica);
 
   const storage::Store& store_;
   LocalShards& shards_;
   PeerNodes& peers_;
+  RouteSources sources_;
   IncomingSnapshots incoming_;
   MetaReplica meta_;
   Payloads payloads_;

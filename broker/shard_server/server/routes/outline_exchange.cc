@@ -12,15 +12,15 @@ constexpr std::size_t kLoadUnreadBytesMax = 2 * PeerSessions::kUntoldBytesMax;
 // A part of a whole outline has ServerLimits::outline_piece_bytes divided by this number.
 constexpr std::size_t kPartsAPiece = 16;
 
-records::OutlinePiece next_piece(const LocalShard& local, OutlineFeed& feed, std::size_t bytes_max,
-                                 Instant now) {
+records::OutlinePiece next_piece(const LocalShard& local, NodeId node, OutlineFeed& feed,
+                                 std::size_t bytes_max, Instant now) {
   const ShardReplica& replica = *local.replica;
   records::OutlinePiece piece{.shard = local.id,
                               .request = feed.request,
+                              .from = feed.sent.value(),
                               .time = replica.clock().at(now),
                               .last_epoch = replica.shard().last_epoch()};
   if (feed.parts.empty()) {
-    piece.from = feed.sent.value();
     piece.to = replica.applied().value();
     piece.is_awaited = feed.sent < replica.routes_changed_at();
     local.history.fill(piece, bytes_max);
@@ -33,7 +33,7 @@ records::OutlinePiece next_piece(const LocalShard& local, OutlineFeed& feed, std
     piece.to = feed.parts.empty() ? feed.sent.value() : 0;
   }
   if (piece.to == replica.applied().value()) {
-    piece.enrolled = replica.shard().lanes().attached_and_enrolled();
+    piece.witnesses = replica.shard().lanes().witnesses_for(node);
   }
   return piece;
 }
@@ -42,8 +42,8 @@ records::OutlinePiece next_piece(const LocalShard& local, OutlineFeed& feed, std
 
 void OutlineExchange::meet(NodeId node) {
   for (KnownShard& known : needs_.shards.known()) {
-    if (known.outline() != nullptr && known.outline()->leader() == node) {
-      ask(*known.outline());
+    if (known.follows_outline() && known.outline().leader() == node) {
+      ask(known.outline());
     }
   }
   for (LocalShard& local : needs_.shards) {
@@ -55,30 +55,59 @@ void OutlineExchange::meet(NodeId node) {
 }
 
 void OutlineExchange::hear(NodeId from, const records::PeerBatch& peer_batch) {
-  if (is_edge(from)) {
-    for (const records::OutlineRequest& request : peer_batch.outline_requests) {
-      if (Leadership* leadership = needs_.shards.leadership(request.shard)) {
-        leadership->feeds().all()[from] = {request.number, raft::LogIndex(request.index)};
-      }
+  for (const records::OutlineRequest& request : peer_batch.outline_requests) {
+    if (Leadership* leadership = needs_.shards.leadership(request.shard)) {
+      leadership->feeds().hear(from, request);
     }
-    return;
   }
-  if (!needs_.shards.identity().is_edge) {
+  if (is_edge(from)) {
     return;
   }
   for (const records::OutlinePiece& piece : peer_batch.outline_pieces) {
-    take(needs_.shards.known().at(piece.shard), piece);
+    if (KnownShard& known = needs_.shards.known().at(piece.shard); known.follows_outline()) {
+      take(known, piece);
+    } else {
+      needs_.sessions.to(from).outline_requests.push_back({.shard = piece.shard});
+    }
   }
   for (const records::LeaderNews& news : peer_batch.leaders) {
     KnownShard& known = needs_.shards.known().at(news.shard);
-    Outline& outline = *known.outline();
-    if (outline.hear(from, news)) {
-      known.client().serve(outline.leader(), needs_.router.to_fronts());
+    const bool is_new = known.outline().hear(from, news);
+    if (known.follows_outline() && is_new) {
+      follow_leader(known);
+    } else if (known.follows_outline() && known.outline().leader() == from) {
+      ask(known.outline());  // The leader has begun anew with this node.
     }
-    if (outline.leader() == from) {
-      ask(outline);
-      needs_.leases.has_new_leader(news.shard);
+  }
+}
+
+void OutlineExchange::follow_votes() {
+  if (!needs_.shards.identity().is_spread) {
+    return;
+  }
+  if (!std::exchange(is_spread_, true)) {
+    std::ranges::for_each(needs_.shards, [this](const LocalShard& local) { announce(local); });
+  }
+  needs_.sources.follow_votes(needs_.router.to_fronts());
+  for (const ShardId shard : needs_.sources.take_changed()) {
+    needs_.barriers.source_changed(shard);
+    if (needs_.shards.leadership(shard) == nullptr) {
+      follow_leader(needs_.shards.known().at(shard));
     }
+    count_outlines();
+  }
+}
+
+void OutlineExchange::follow_leader(KnownShard& known) {
+  const auto leader =
+      known.follows_outline() ? known.outline().leader() : needs_.shards.leader_of(known.id());
+  known.client().serve(leader, needs_.router.to_fronts());
+  needs_.lanes.follows(known.id());
+  if (known.follows_outline()) {
+    ask(known.outline());
+  }
+  if (leader) {
+    needs_.leases.has_new_leader(known.id());
   }
 }
 
@@ -91,7 +120,7 @@ void OutlineExchange::announce(const LocalShard& local) {
 }
 
 void OutlineExchange::announce(const LocalShard& local, NodeId to) {
-  if (is_edge(to)) {
+  if (is_spread_ || is_edge(to)) {
     const raft::RoleChange role = needs_.shards.core(local.id).role();
     needs_.sessions.to(to).leaders.push_back(
         {local.id, role.term.value(), local.leadership && role.role == raft::RoleName::kLeader});
@@ -137,7 +166,7 @@ bool OutlineExchange::feed(LocalShard& local, NodeId node, OutlineFeed& feed, In
       return false;
     }
     needs_.sessions.to(node).outline_pieces.push_back(
-        next_piece(local, feed, needs_.shards.limits().outline_piece_bytes, now));
+        next_piece(local, node, feed, needs_.shards.limits().outline_piece_bytes, now));
   }
 }
 
@@ -175,7 +204,7 @@ bool OutlineExchange::has_room(NodeId node, bool for_load) {
          (!for_load || needs_.sessions.unread_bytes(node) < kLoadUnreadBytesMax);
 }
 
-// --- the edge node -------------------------------------------------------------------------------
+// --- the node that follows -----------------------------------------------------------------------
 
 void OutlineExchange::ask(Outline& outline) {
   if (const auto leader = outline.leader()) {
@@ -184,27 +213,31 @@ void OutlineExchange::ask(Outline& outline) {
 }
 
 void OutlineExchange::take(KnownShard& known, const records::OutlinePiece& piece) {
-  Outline& outline = *known.outline();
+  Outline& outline = known.outline();
   if (!outline.has_asked_for(piece)) {
     return;
-  }
-  if (piece.part == 1 && outline.is_whole()) {
-    needs_.probe.outline_lost();
   }
   Answers& answers = needs_.router.to_fronts();
   if (!outline.take(piece, needs_.shards.now(), answers)) {
     ask(outline);
     return;
   }
+  if (piece.part > 0) {
+    count_outlines();
+  }
   if (piece.part > 0 && outline.is_whole()) {
     needs_.probe.outline_loaded();
   }
   if (piece.is_awaited && !planted(Mutant::kOutlineWithoutBarrier)) {
-    outline.front_routes().told(outline.index());
-    answers.tell_every(needs_.shards.identity().thread_count,
-                       records::RoutesTold{{}, known.id(), piece.to});
+    known.await_fronts(answers);
   }
   needs_.leases.held().knows(known.id(), outline.index());
+}
+
+void OutlineExchange::count_outlines() {
+  needs_.probe.outlines_are(
+      std::ranges::count_if(std::as_const(needs_.shards).known(),
+                            [](const KnownShard& known) { return known.outline().is_whole(); }));
 }
 
 }  // namespace godwit::shard_server

@@ -1,12 +1,15 @@
-// The OutlineExchange keeps the outlines of edge nodes current (docs/internals/outlines.md). On a
-// storage node it sends those of the shards led here, and on an edge node it receives them.
+// The OutlineExchange keeps outlines current (docs/internals/outlines.md). It sends those of the
+// shards led here, and receives those of the shards that have no vote here.
 //
-//   leader ── news: I lead ──► edge node ── request: I have entry 52 ──► leader ── pieces ──► …
+//   leader ── news: I lead ──► node ── request: I have entry 52 ──► leader ── pieces ──► …
 //
 // Owned by the shard server, used on its thread. Pure.
 #pragma once
 
+#include "broker/shard_server/server/lane_exchange.h"
 #include "broker/shard_server/server/lease_exchange.h"
+#include "broker/shard_server/server/routes/retained_barriers.h"
+#include "broker/shard_server/server/routes/route_sources.h"
 
 namespace godwit::shard_server {
 
@@ -16,7 +19,10 @@ class OutlineExchange {
     LocalShards& shards;
     PeerSessions& sessions;
     AnswerRouter& router;
+    LaneExchange& lanes;
     LeaseExchange& leases;
+    RetainedBarriers& barriers;
+    RouteSources& sources;
     Probe& probe;
   };
   explicit OutlineExchange(const Needs& needs) : needs_(needs) {}
@@ -25,11 +31,16 @@ class OutlineExchange {
   void meet(NodeId node);
   void hear(NodeId from, const records::PeerBatch& peer_batch);
 
-  // Tells the edge nodes that this node has begun or ceased to lead the shard.
+  // Begins and ends outlines as votes leave and reach this node. Call it in each turn.
+  void follow_votes();
+  // Turns to the leader that the shard's source names, which is another node or none.
+  void follow_leader(KnownShard& known);
+  // Tells the nodes that may follow the outline that this node has begun or ceased to lead the
+  // shard.
   void announce(const LocalShard& local);
   // Keeps the changes of the entry that a replica has just applied.
   void applied(LocalShard& local, Instant now) const {
-    if (needs_.sessions.has_edge_nodes()) {
+    if (is_spread_ || needs_.sessions.has_edge_nodes()) {
       local.history.add(*local.replica, now);
     }
   }
@@ -47,11 +58,13 @@ class OutlineExchange {
   [[nodiscard]] bool has_room(NodeId node, bool for_load);
 
   void ask(Outline& outline);
+  void count_outlines();
   void take(KnownShard& known, const records::OutlinePiece& piece);
 
   Needs needs_;
   std::size_t made_bytes_ = 0;  // The cost of the whole outlines of this turn.
   bool has_work_ = false;
+  bool is_spread_ = false;  // The storage nodes get the news of leaders too.
 };
 
 }  // namespace godwit::shard_server

@@ -21,9 +21,10 @@ void RetainedBarriers::ask_leaders(Instant now) {
     all.push_back(known.id());
   }
   const std::vector<ShardId> asked = reads_.to_ask(all, now);
-  const auto behind =
-      shards_.identity().is_edge ? reads_.behind() : records::ReadQuery::Behind::kNothing;
+  const records::ReadQuery::Behind of_outlines = reads_.behind();
   for (const ShardId shard : asked) {
+    const auto behind =
+        shards_.current(shard) == nullptr ? of_outlines : records::ReadQuery::Behind::kNothing;
     if (planted(Mutant::kReadsUnconfirmed)) {
       reads_.answered({shard, reads_.number(), 0});
     } else if (const auto leader = shards_.leader_of(shard)) {
@@ -64,6 +65,16 @@ void RetainedBarriers::answer_readers() {
   }
 }
 
+void RetainedBarriers::source_changed(ShardId shard) {
+  reads_.begin_anew();
+  for (const BehindOutboxes& one : std::exchange(behind_outboxes_, {})) {
+    reads_.wait({one.reader.barrier});
+  }
+  // The other nodes repeat their queries.
+  std::erase_if(held_queries_, [&](const auto& one) { return one.first.second == shard; });
+  std::erase_if(queries_, [&](const auto& one) { return one.second.asked.shard == shard; });
+}
+
 // Adds the last message that matters in each lane to another shard; earlier ones arrive first.
 void RetainedBarriers::add_promised(const LocalShard& source, bool covers_queues,
                                     std::vector<Promised>& promised) {
@@ -84,12 +95,14 @@ void RetainedBarriers::add_promised(const LocalShard& source, bool covers_queues
   });
 }
 
-// For the shards without a replica here, their leaders have waited already.
+// For the shards whose outlines this node follows, their leaders have waited already.
 std::vector<RetainedBarriers::Promised> RetainedBarriers::promised_by_all(
     bool covers_queues) const {
   std::vector<Promised> promised;
   for (const LocalShard& source : shards_) {
-    add_promised(source, covers_queues, promised);
+    if (!source.known.follows_outline()) {
+      add_promised(source, covers_queues, promised);
+    }
   }
   return promised;
 }

@@ -32,6 +32,8 @@ class RetainedBarriers {
   void ask_leaders(Instant now);
   void answered(const records::ReadIndex& index) { reads_.answered(index); }
   void answer_readers();
+  // Begins the first rounds anew that may rely on the outboxes of the shard's replica.
+  void source_changed(ShardId shard);
   [[nodiscard]] Instant next_deadline() const { return reads_.next_deadline(); }
 
   // --- queries to the leaders here ---------------------------------------------------------------
@@ -58,7 +60,7 @@ class RetainedBarriers {
     std::vector<Promised> promised;
   };
 
-  // The query of an edge node, whose reply waits for the shard's outboxes.
+  // The query of a node that follows the outline. Its reply waits for the shard's outboxes.
   struct HeldQuery {
     std::uint64_t number = 0;
     std::vector<Promised> promised;

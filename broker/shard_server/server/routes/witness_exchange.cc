@@ -63,9 +63,12 @@ void WitnessExchange::look(Instant now) {
   }
   std::erase_if(partings_, [&](const auto& one) {
     const auto [shard, node] = one.first;
+    if (!needs_.shards.holds(shard)) {
+      return true;
+    }
     const shard::Lanes& lanes = needs_.shards.replica(shard).shard().lanes();
-    return one.second.term != needs_.shards.core(shard).role().term || lanes.is_attached(node) ||
-           !lanes.enrolled().contains(node);
+    return one.second.term != needs_.shards.core(shard).role().term || lanes.may_vouch(node) ||
+           !lanes.witnesses().contains(node);
   });
   for (LocalShard& local : needs_.shards) {
     // A leader that is losing its majority must not take the witnesses from those who remain.
@@ -83,15 +86,11 @@ void WitnessExchange::look(Instant now) {
 
 // --- this node's routes --------------------------------------------------------------------------
 
-std::vector<NodeId> WitnessExchange::enrolled_with(ShardId shard) {
-  std::vector<NodeId> enrolled = needs_.shards.known().at(shard).enrolled();
-  // A replica that is being renewed is behind what this node has confirmed.
-  if (const LocalShard* local = needs_.shards.find(shard);
-      (local != nullptr && local->kept) ||
-      std::ranges::count(enrolled, needs_.shards.identity().node) == 0) {
-    enrolled.clear();
-  }
-  return enrolled;
+std::vector<NodeId> WitnessExchange::witnesses_of(ShardId shard) {
+  // A new replica is behind what this node has confirmed.
+  const LocalShard* local = needs_.shards.find(shard);
+  return local != nullptr && local->kept ? std::vector<NodeId>()
+                                         : needs_.shards.known().at(shard).witnesses();
 }
 
 // A vouch delays a revocation, so it is asked for only after a renewal has failed to come.
@@ -99,11 +98,10 @@ void WitnessExchange::ask(Instant now) {
   std::set<NodeId> witnesses;
   std::vector<ShardId> silent;
   for (const KnownShard& known : needs_.shards.known()) {
-    const std::vector<NodeId> enrolled = enrolled_with(known.id());
-    std::ranges::remove_copy_if(enrolled, std::inserter(witnesses, witnesses.end()), is_edge);
+    const std::vector<NodeId> its = witnesses_of(known.id());
+    witnesses.insert(its.begin(), its.end());
     if (const Instant leased = needs_.held.has_all_until(known.id());
-        !enrolled.empty() && leased != Instant::min() &&
-        now > leased + 5 * needs_.held.interval() / 2) {
+        !its.empty() && leased != Instant::min() && now > leased + 5 * needs_.held.interval() / 2) {
       silent.push_back(known.id());
     }
   }
@@ -122,7 +120,7 @@ void WitnessExchange::hear(NodeId from, const records::LaneId& process,
                            const records::WitnessReply& reply) {
   for (const ShardId shard : vouches_.hear(from, process, reply, needs_.shards.now())) {
     needs_.held.vouched(
-        shard, vouches_.until(shard, enrolled_with(shard), needs_.held.has_all_until(shard)));
+        shard, vouches_.until(shard, witnesses_of(shard), needs_.held.has_all_until(shard)));
   }
 }
 
@@ -155,12 +153,11 @@ void WitnessExchange::revoke(LocalShard& local, NodeId node) {
   if (revoking.number == 0) {
     revoking.number = ++last_revocation_;
   }
-  for (const NodeId witness : local.replica->shard().lanes().enrolled()) {
+  for (const NodeId witness : local.replica->shard().lanes().witnesses()) {
     if (needs_.members.is_shut_out(witness)) {
       revoking.done.insert(witness);  // No member listens to it any more.
     }
-    if (is_edge(witness) || revoking.done.contains(witness) ||
-        !revoking.asked.insert(witness).second) {
+    if (revoking.done.contains(witness) || !revoking.asked.insert(witness).second) {
       continue;
     }
     const records::Revocation revocation{local.id, node, revoking.number};
@@ -188,48 +185,68 @@ void WitnessExchange::revoke_silent(LocalShard& local, Instant now) {
 // --- enrolments ----------------------------------------------------------------------------------
 
 void WitnessExchange::review_enrolments(LocalShard& local, Instant now) {
-  using Step = records::Enrolment::Step;
   Leadership& leadership = *local.leadership;
   const shard::Lanes& lanes = local.replica->shard().lanes();
   const auto stores = [](const auto& one) { return !is_edge(one.second.node); };
   const bool enrols =
       std::cmp_greater(std::ranges::count_if(lanes.attachments(), stores), kVouchesMin);
   for (const NodeId node : lanes.nodes()) {
-    const bool is_enrolled = lanes.enrolled().contains(node);
-    if (lanes.is_attached(node)) {
-      if (enrols && !is_enrolled && (!is_edge(node) || leadership.feeds().follows(node))) {
-        leadership.propose(records::Enrolment{node, Step::kEnrol});
-      }
-    } else if (is_enrolled) {
-      if (may_release(local, node, now)) {
-        leadership.propose(records::Enrolment{node, Step::kRelease});
-      }
-    } else if (is_edge(node) && needs_.members.is_former(node)) {
-      leadership.propose(records::Enrolment{node, Step::kForget});
+    const auto step = next_step(local, node, enrols, now);
+    if (step) {
+      leadership.propose(records::Enrolment{node, *step});
+    }
+    if (step == records::Enrolment::Step::kForget) {
       leadership.granted_leases().forget(node);
       leadership.processes().leave(node);
     }
   }
 }
 
-// A node counts only on attached witnesses. So a witness is of no use once every node knows the end
-// of its attachment, or is revoked, and its last vouches have expired.
-bool WitnessExchange::may_release(LocalShard& local, NodeId node, Instant now) {
-  const GrantedLeases& granted = local.leadership->granted_leases();
-  const std::set<NodeId>& enrolled = local.replica->shard().lanes().enrolled();
-  if (!granted.is_revoked(node, enrolled)) {
-    return false;
+std::optional<records::Enrolment::Step> WitnessExchange::next_step(LocalShard& local, NodeId node,
+                                                                   bool enrols, Instant now) {
+  using Step = records::Enrolment::Step;
+  const auto step_if = [](bool is_due, Step step) {
+    return is_due ? std::optional(step) : std::nullopt;
+  };
+  const shard::Lanes& lanes = local.replica->shard().lanes();
+  const bool is_enrolled = lanes.enrolled().contains(node);
+  if (!lanes.is_attached(node)) {
+    return is_enrolled
+               ? step_if(local.leadership->granted_leases().is_revoked(node, lanes.witnesses()) &&
+                             has_parted(local, node, now),
+                         Step::kRelease)
+               : step_if(needs_.members.is_former(node), Step::kForget);
   }
-  if (is_edge(node)) {
+  const bool should_witness = !is_edge(node) && needs_.members.should_witness(node);
+  if (lanes.may_vouch(node)) {
+    return step_if(!should_witness, Step::kDismiss);
+  }
+  if (lanes.witnesses().contains(node)) {
+    return step_if(has_parted(local, node, now), Step::kDischarge);
+  }
+  const OutlineFeeds& feeds = local.leadership->feeds();
+  if (!enrols || (feeds.has(node) && !feeds.follows(node))) {
+    return std::nullopt;
+  }
+  return should_witness && lanes.has_room_for_witness() ? Step::kAppoint
+                                                        : step_if(!is_enrolled, Step::kEnrol);
+}
+
+// A node counts only on witnesses that may vouch. So another one is of no use once every node knows
+// that, or is revoked, and its last vouches have expired.
+bool WitnessExchange::has_parted(LocalShard& local, NodeId node, Instant now) {
+  const GrantedLeases& granted = local.leadership->granted_leases();
+  const shard::Lanes& lanes = local.replica->shard().lanes();
+  if (!lanes.witnesses().contains(node)) {
     return true;
   }
   const Parting begun{needs_.shards.core(local.id).role().term, local.replica->applied()};
   Parting& parting = partings_.try_emplace({local.id, node}, begun).first->second;
   const auto counts_on_it = [&](NodeId other) {
     return other != needs_.shards.identity().node &&
-           granted.may_rely_on_less(other, parting.index, enrolled);
+           granted.may_rely_on_less(other, parting.index, lanes.witnesses());
   };
-  if (parting.ends == kNever && std::ranges::none_of(enrolled, counts_on_it)) {
+  if (parting.ends == kNever && std::ranges::none_of(lanes.enrolled(), counts_on_it)) {
     parting.ends = now + with_margin(kLeaseFreshMax);
   }
   return now >= parting.ends;

@@ -33,15 +33,16 @@ class WitnessExchange {
   void look(Instant now);
 
  private:
-  // A witness whose attachment has ended. It is released when no node counts on it any more.
+  // A witness that is dismissed, or whose attachment has ended. It stays until no node counts on it
+  // any more.
   struct Parting {
     raft::Term term;
-    raft::LogIndex index;  // The attachment had ended by this entry.
+    raft::LogIndex index;  // This entry shows that.
     Instant ends = kNever;
   };
 
-  // Returns the nodes that this node may count on for a shard, edge nodes included.
-  [[nodiscard]] std::vector<NodeId> enrolled_with(ShardId shard);
+  // Returns the witnesses that this node may count on for a shard.
+  [[nodiscard]] std::vector<NodeId> witnesses_of(ShardId shard);
   void ask(Instant now);
   void hear(NodeId from, const records::LaneId& process, const records::WitnessReply& reply);
   void hear(NodeId from, const records::Revocation& revocation);
@@ -50,7 +51,9 @@ class WitnessExchange {
   void revoke(LocalShard& local, NodeId node);
   void revoke_silent(LocalShard& local, Instant now);
   void review_enrolments(LocalShard& local, Instant now);
-  [[nodiscard]] bool may_release(LocalShard& local, NodeId node, Instant now);
+  [[nodiscard]] std::optional<records::Enrolment::Step> next_step(LocalShard& local, NodeId node,
+                                                                  bool enrols, Instant now);
+  [[nodiscard]] bool has_parted(LocalShard& local, NodeId node, Instant now);
 
   Needs needs_;
   Witness witness_;
