@@ -15,7 +15,8 @@ namespace godwit::storage {
 inline constexpr std::uint32_t kMarkerSlots = 1024;
 inline constexpr std::size_t kMarkerBytesMax = 64;
 
-// A marker has at most kMarkerBytesMax bytes, and its slot is below kMarkerSlots.
+// A marker has at most kMarkerBytesMax bytes, and its slot is below kMarkerSlots. One without bytes
+// clears its slot.
 struct Marker {
   std::uint32_t slot = 0;
   ByteView bytes;

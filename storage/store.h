@@ -21,6 +21,9 @@ class Store : public Reader {
   // disk error ends the process, because the disk's content is then unknown and a retry would hide
   // that.
   virtual void write(const Batch& batch, Sync sync) = 0;
+  // Asks the store to give back the space of the ranges that a written batch has removed. It may do
+  // so later. A store in memory has done it already.
+  virtual void reclaim(const Batch& /*removal*/) {}
   // Returns a reader of the current rows that does not see later writes. The store must outlive it.
   [[nodiscard]] virtual std::unique_ptr<Reader> snapshot() const = 0;
 };

@@ -29,8 +29,9 @@ class PeerThread final : public Waker, public IncomingStream::Owner {
   // Limits on the number and the bytes of the sends in the mailbox.
   static constexpr std::size_t kMailItemsMax = 16384;
   static constexpr std::size_t kMailBytesMax = std::size_t{256} * 1024 * 1024;
-  // Limit on the streams that wait for their first message. All nodes may dial at once.
-  static constexpr std::size_t kGreetingMax = 256;
+  // Limit on the streams that wait for their first message. All 64 members and all applicants
+  // may dial at once, with four streams each.
+  static constexpr std::size_t kGreetingMax = 512;
 
   struct Send {
     NodeId to;

@@ -20,6 +20,7 @@ enum class Mutant : std::uint32_t {
   kNeverSyncs = 210,           // A cycle ends before its data is on disk.
   kWritesReplacedState = 211,  // A write of the old state counts as the snapshot's state.
   kKeepsFormerLog = 511,       // A new replica finds the entries of the one that it replaces.
+  kKeepsDroppedLog = 550,      // The log of a dropped replica stays for ever.
 };
 
 }  // namespace godwit::replica

@@ -49,7 +49,14 @@ void CommitCycle::create(raft::GroupId group, raft::ReplicaId replica,
   create(std::array{NewReplica{group, replica, members}});
 }
 
-void CommitCycle::create(std::span<const NewReplica> replicas, const storage::Batch& beside) {
+void CommitCycle::create(std::span<const NewReplica> replicas, const storage::Batch& beside,
+                         std::span<const raft::GroupId> dropped) {
+  std::vector<storage::Marker> cleared;
+  for (const raft::GroupId group : dropped) {
+    replicas_.erase(group);
+    remove_replica(batch_, group);
+    cleared.push_back({group.value(), {}});
+  }
   for (const NewReplica& one : replicas) {
     Replica created;
     created.state.applied.configuration = one.members;
@@ -68,6 +75,10 @@ void CommitCycle::create(std::span<const NewReplica> replicas, const storage::Ba
   add_rows_of_replicas();
   batch_.append(beside);
   store_.write(batch_, storage::Sync::kYes);
+  if (!cleared.empty()) {
+    store_.reclaim(batch_);
+    markers_.write(cleared, storage::Sync::kYes);
+  }
   batch_.clear();
   // The markers are written last. A marker without rows would look like data loss, and a new marker
   // beside the rows of a former replica would hide that replica's loss. A crash before this line
@@ -120,7 +131,7 @@ CycleReport CommitCycle::run(std::span<const CommitWork> works) {
   write_markers(new_hard_state ? storage::Sync::kYes : storage::Sync::kNo);
   for (const CommitWork& work : works) {
     if (work.creation) {
-      create(work.creation->replicas, work.creation->beside);
+      create(work.creation->replicas, work.creation->beside, work.creation->dropped);
     }
   }
   return report;

@@ -67,6 +67,7 @@ struct NewReplica {
 struct Creation {
   std::vector<NewReplica> replicas;
   storage::Batch beside;
+  std::vector<raft::GroupId> dropped;
 };
 
 // The disk work that one shard thread requests, in the order of its requests.
@@ -112,7 +113,11 @@ class CommitCycle {
   // Creates new replicas with one write. The replicas and the rows `beside` are durable when this
   // returns; a crash leaves all of them or none. The same write removes the log of any former
   // replica of these groups; `beside` has to remove its state.
-  void create(std::span<const NewReplica> replicas, const storage::Batch& beside = {});
+  //
+  // The write also removes the replicas of `dropped`, if there are any. `beside` has to remove
+  // their states, and to record the drop: a crash may leave their markers, which look like a loss.
+  void create(std::span<const NewReplica> replicas, const storage::Batch& beside = {},
+              std::span<const raft::GroupId> dropped = {});
   void create(raft::GroupId group, raft::ReplicaId replica, const raft::Configuration& members);
 
   // Writes `works`. On return, log records, hard state and snapshots are durable; other data may be

@@ -25,9 +25,9 @@ struct Recovery {
   std::string damage;      // Message that names what is missing or damaged, and where; or empty.
 };
 
-// Returns nothing if no replica of this group was ever created here. Returns an error if the disk
-// reports one, or if a row of the replica in the table `node` is missing or damaged. Damage that
-// only loses log entries is reported in the Recovery.
+// Returns nothing if no replica of this group was ever created here, or if it was dropped. Returns
+// an error if the disk reports one, or if a row of the replica in the table `node` is missing or
+// damaged. Damage that only loses log entries is reported in the Recovery.
 [[nodiscard]] Result<std::optional<Recovery>, storage::StorageError> recover(
     const storage::Reader& store, const storage::MarkerStore& markers, raft::GroupId group);
 

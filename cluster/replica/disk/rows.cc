@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "base/encoding/big_endian.h"
 #include "base/encoding/hex.h"
+#include "cluster/replica/mutant.h"
 #include "storage/seal.h"
 
 namespace godwit::replica {
@@ -155,6 +156,16 @@ void put_entry(Batch& batch, raft::GroupId group, const raft::Entry& entry) {
 void remove_entries(Batch& batch, raft::GroupId group, raft::LogIndex first, raft::LogIndex last) {
   if (first <= last) {
     batch.remove_range(Table::kLog, log_key(group, first), log_key(group, next(last)));
+  }
+}
+
+void remove_replica(Batch& batch, raft::GroupId group) {
+  for (const Bytes& key : {replica_key(group), hard_state_key(group), state_key(group)}) {
+    batch.remove(Table::kNode, key);
+  }
+  if (!planted(Mutant::kKeepsDroppedLog)) {
+    const storage::KeyRange log = log_range(group, raft::LogIndex(0));
+    batch.remove_range(Table::kLog, log.first, log.end);
   }
 }
 

@@ -51,6 +51,8 @@ void put_entry(storage::Batch& batch, raft::GroupId group, const raft::Entry& en
 // Removes the entries from `first` to `last`, both included.
 void remove_entries(storage::Batch& batch, raft::GroupId group, raft::LogIndex first,
                     raft::LogIndex last);
+// Removes the rows of the replica in the table `node`, and its whole log.
+void remove_replica(storage::Batch& batch, raft::GroupId group);
 [[nodiscard]] Bytes encode_marker(const EndMarker& marker);
 
 // --- reading -------------------------------------------------------------------------------------

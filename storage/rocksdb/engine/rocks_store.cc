@@ -16,6 +16,7 @@
 
 #include "base/check.h"
 #include "storage/rocksdb/engine/engine.h"
+#include "storage/rocksdb/engine/reclaimer.h"
 #include "storage/rocksdb/engine/rocks_reader.h"
 
 namespace godwit::storage::rocks {
@@ -72,7 +73,10 @@ void ignore_busy(const rocksdb::Status& /*status*/) {}
 }  // namespace
 
 RocksStore::RocksStore(std::unique_ptr<Engine> engine)
-    : engine_(std::move(engine)), seen_(engine_->db->GetLatestSequenceNumber()), tidied_(seen_) {}
+    : engine_(std::move(engine)),
+      reclaimer_(std::make_unique<Reclaimer>(*engine_)),
+      seen_(engine_->db->GetLatestSequenceNumber()),
+      tidied_(seen_) {}
 RocksStore::~RocksStore() = default;
 
 Result<std::optional<Bytes>, StorageError> RocksStore::get(Table table, ByteView key) const {
@@ -103,6 +107,8 @@ void RocksStore::write(const Batch& batch, Sync sync) {
     engine_->fatal.end(engine_->path + ": cannot write: " + status.ToString());
   }
 }
+
+void RocksStore::reclaim(const Batch& removal) { reclaimer_->add(removal); }
 
 SyncedEnd RocksStore::synced_end() const {
   std::unique_ptr<rocksdb::LogFile> log;
@@ -139,6 +145,7 @@ Stats RocksStore::stats() const {
 }
 
 void RocksStore::tidy(bool is_urgent) {
+  reclaimer_->look();
   const std::uint64_t now = engine_->db->GetLatestSequenceNumber();
   if (std::exchange(seen_, now) != now && !is_urgent) {
     flushed_ = false;

@@ -46,6 +46,7 @@ struct Recovery {
   std::vector<std::string> lines;  // Describes both for the operator, with file names.
 };
 
+class Reclaimer;
 class RocksStore;
 
 struct OpenedRows {
@@ -72,6 +73,8 @@ class RocksStore final : public Store {
                                                                ByteView key) const override;
   [[nodiscard]] std::unique_ptr<Cursor> scan(Table table, KeyRange range) const override;
   void write(const Batch& batch, Sync sync) override;
+  // The next call of `tidy` begins the work, also in a busy store.
+  void reclaim(const Batch& removal) override;
   [[nodiscard]] std::unique_ptr<Reader> snapshot() const override;
 
   // Returns where the last write ended; call it right after a synced write. The store's owner
@@ -93,6 +96,7 @@ class RocksStore final : public Store {
  private:
   explicit RocksStore(std::unique_ptr<Engine> engine);
   std::unique_ptr<Engine> engine_;
+  std::unique_ptr<Reclaimer> reclaimer_;
   // The store's count of changes at the last call of `tidy`, and at its last compaction.
   std::uint64_t seen_;
   std::uint64_t tidied_;

@@ -180,5 +180,29 @@ TEST(CommitCycle, loses_nothing_that_was_acknowledged_whenever_power_fails) {
   }
 }
 
+TEST(CommitCycle, leaves_nothing_of_a_dropped_replica_so_that_its_group_may_return) {
+  Disk disk;
+  {
+    DurableNode node(disk);
+    node.lead();
+    commit(node, "a");
+  }
+  CommitCycle cycle(disk.store, disk.markers);
+  const Recovery former = recover(disk.store, disk.markers, kCycleGroup).value().value();
+  cycle.add(kCycleGroup, former);
+  // The replica's last work comes in the same cycle as its drop.
+  cycle.run(std::array{CommitWork{.marks = {{kCycleGroup, end_of(former.recovered)}},
+                                  .creation = Creation{.dropped = {kCycleGroup}}}});
+  disk.store.lose_power(0);
+  disk.markers.lose_power();
+  EXPECT_EQ(disk.store.size_bytes(), 0);
+  EXPECT_FALSE(recover(disk.store, disk.markers, kCycleGroup).value());
+
+  cycle.create(kCycleGroup, ReplicaId(9), former.state.applied.configuration);
+  const Recovery next = recover(disk.store, disk.markers, kCycleGroup).value().value();
+  EXPECT_EQ(loss_of(next), "");
+  EXPECT_EQ(next.recovered.hard_state.term, Term(0));
+}
+
 }  // namespace
 }  // namespace godwit::replica

@@ -304,5 +304,25 @@ TEST_F(DriverTest, looks_at_no_timeout_in_the_middle_of_a_turn) {
   EXPECT_EQ(role_.role, raft::RoleName::kPreCandidate);
 }
 
+TEST_F(DriverTest, ignores_late_events_of_a_dropped_replica_also_when_its_group_has_returned) {
+  add(1, {1});
+  pass(std::chrono::seconds(2));
+  driver_.remove(GroupId(1));
+  for (const bool has_returned : {false, true}) {
+    if (has_returned) {
+      driver_.add({GroupId(1), ReplicaId(9)}, {.applied = {{}, voters({1})}});
+    }
+    driver_.fetched(GroupId(1), {.to = ReplicaId(2)});
+    driver_.snapshot_sent(GroupId(1), ReplicaId(2), std::nullopt);
+    driver_.receive(NodeId(2), {{raft::Message{GroupId(1), ReplicaId(2), ReplicaId(1),
+                                               raft::Term(5), raft::AppendRequest{}}}});
+    EXPECT_FALSE(driver_.read(GroupId(1), raft::ReadToken(1)));
+    driver_.turn();
+  }
+  write_all();
+  EXPECT_EQ(driver_.find(GroupId(1))->term(), raft::Term(0));
+  EXPECT_TRUE(frames_.empty());
+}
+
 }  // namespace
 }  // namespace godwit::replica

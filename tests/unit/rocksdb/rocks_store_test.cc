@@ -5,6 +5,8 @@
 #include <sys/resource.h>
 
 #include <future>
+#include <random>
+#include <thread>
 
 #include "storage/memory_store.h"
 #include "tests/testkit/store_files.h"
@@ -202,6 +204,54 @@ TEST(RocksStore, reads_little_for_a_row_even_with_little_memory) {
     ASSERT_TRUE(*rows.store().get(Table::kQueue, as_bytes(key_of(read * 7'919 % kRows))));
   }
   EXPECT_LT((rows.store().stats().read_bytes - before) / kReads, 32U << 10U);
+}
+
+// Writes 4 MB that cannot be compressed into table files, and returns the removal of nine tenths.
+Batch fill_and_remove(Rows& rows) {
+  std::mt19937 random(1);
+  Batch batch;
+  for (std::size_t number = 0; number < 1'000; ++number) {
+    Bytes value(4'000);
+    std::ranges::generate(value, [&] { return static_cast<std::byte>(random()); });
+    batch.put(Table::kMessage, as_bytes(key_of(number)), value);
+  }
+  rows.store().write(batch, Sync::kYes);
+  rows.reopen();
+  batch.clear();
+  batch.remove_range(Table::kMessage, as_bytes(key_of(50)), as_bytes(key_of(950)));
+  return batch;
+}
+
+TEST(RocksStore, gives_back_the_space_of_a_range_after_its_last_snapshot) {
+  constexpr std::uint64_t kLeftBytesMax = 600'000;
+  Rows rows;
+  const Batch removal = fill_and_remove(rows);
+  auto snapshot = rows.store().snapshot();
+  rows.store().write(removal, Sync::kYes);
+  rows.store().reclaim(removal);
+  rows.store().tidy();
+  EXPECT_GT(rows.store().stats().table_file_bytes, 4'000'000);
+  snapshot.reset();
+  rows.store().tidy();
+  std::atomic<bool> gives_up = false;
+  const auto freed = std::async(std::launch::async, [&] {
+    while (rows.store().stats().table_file_bytes > kLeftBytesMax && !gives_up) {
+      std::this_thread::yield();
+    }
+  });
+  EXPECT_EQ(freed.wait_for(std::chrono::seconds(60)), std::future_status::ready);
+  gives_up = true;
+  EXPECT_TRUE(rows.store().get(Table::kMessage, as_bytes(key_of(950))).value());
+}
+
+TEST(RocksStore, closes_while_it_gives_back_space) {
+  Rows rows;
+  const Batch removal = fill_and_remove(rows);
+  rows.store().write(removal, Sync::kYes);
+  rows.store().reclaim(removal);
+  rows.store().tidy();
+  rows.reopen();
+  EXPECT_FALSE(rows.store().get(Table::kMessage, as_bytes(key_of(50))).value());
 }
 
 }  // namespace
