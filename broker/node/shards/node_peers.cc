@@ -34,11 +34,11 @@ std::string listen_address(const std::string& bind) {
 NodePeers::NodePeers(const config::ClusterConfig& config, const Self& self, const Needs& needs)
     : log_(needs.sink),
       is_edge_(self.plan.is_edge),
-      shard_count_(self.shard_count),
       directory_(self.directory),
       old_copies_({.directory = self.directory,
                    .process = self.process,
-                   .entries_at_start = self.entries_at_start},
+                   .entries_at_start = self.at_start.entries,
+                   .version_at_start = self.at_start.version},
                   log_),
       grpc_log_(needs.sink, log_metrics_, clock_),
       transport_({needs.receiver, clock_, metrics_, needs.sink},
@@ -117,19 +117,17 @@ void NodePeers::stop() {
   transport_.close();
 }
 
-void NodePeers::tell_progress(const shard_server::ShardServer& shard_server, Instant now) {
+void NodePeers::tell_progress(shard_server::ShardServer& shard_server, Instant now) {
   if (is_edge_ || now < next_progress_) {
     return;
   }
   next_progress_ = now + kProgressInterval;
-  std::uint64_t committed = 0;
-  for (std::uint16_t shard = 0; shard < shard_count_; ++shard) {
-    const raft::Raft& core = shard_server.shards().core(ShardId(shard));
-    committed += std::min(core.commit(), core.log().durable()).value();
-  }
-  old_copies_.tell(committed, [this](NodeId to, const transport::ProgressNote& note) {
+  const shard_server::StoredProgress progress = shard_server::progress_of(
+      shard_server.members().membership().record(), shard_server.shards().driver());
+  const auto send = [this](NodeId to, const transport::ProgressNote& note) {
     return transport_.send_progress(to, note);
-  });
+  };
+  old_copies_.tell(progress.entries, send, progress.version);
 }
 
 }  // namespace godwit::node

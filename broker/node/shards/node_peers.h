@@ -19,6 +19,7 @@
 #include "broker/config/files/tls_load.h"
 #include "broker/config/sources/setting.h"
 #include "broker/node/shards/old_copy_watch.h"
+#include "broker/shard_server/members/stored_progress.h"
 #include "broker/shard_server/server/shard_server.h"
 #include "broker/shard_server/transport/peer_transport.h"
 #include "cluster/membership/report.h"
@@ -41,7 +42,7 @@ class NodePeers {
     peer::Id process;
     std::string directory;  // The directory of the store; empty on an edge node.
     std::uint16_t shard_count = 0;
-    std::uint64_t entries_at_start = 0;  // The sum of the last log indexes of all shards.
+    shard_server::StoredProgress at_start;
   };
   // Starts to listen, but talks to no other node before `follow`. The error lists all problems.
   [[nodiscard]] static Result<std::unique_ptr<NodePeers>, Problems> listen(
@@ -67,7 +68,7 @@ class NodePeers {
   void refuse(const transport::ChunkFrom& chunk) { transport_.refuse(chunk); }
   // Tells the other nodes a few times a second how many entries are committed here, if that number
   // has changed.
-  void tell_progress(const shard_server::ShardServer& shard_server, Instant now);
+  void tell_progress(shard_server::ShardServer& shard_server, Instant now);
 
   // Each method of OldCopyWatch says which thread may call it.
   [[nodiscard]] OldCopyWatch& old_copies() { return old_copies_; }
@@ -84,7 +85,6 @@ class NodePeers {
 
   const Log log_;
   const bool is_edge_;
-  const std::uint16_t shard_count_;
   const std::string directory_;
   OldCopyWatch old_copies_;
   Instant next_progress_ = Instant::min();

@@ -83,15 +83,22 @@ void OldCopyWatch::hear(const transport::ProgressFrom& from) {
   }
 }
 
-void OldCopyWatch::tell(std::uint64_t committed, const Send& send) {
-  for (auto& [node, last] : told_) {
+void OldCopyWatch::tell(std::uint64_t committed, const Send& send, std::uint64_t version) {
+  auto next = told_.upper_bound(std::exchange(told_last_, NodeId()));
+  std::size_t sent = 0;
+  for (std::size_t left = told_.size(); left > 0 && sent < kNotesMax; --left, ++next) {
+    next = next == told_.end() ? told_.begin() : next;
+    auto& [node, last] = *next;
     const transport::ProgressLedger::Entry entry = ledger_.of(node);
     const transport::ProgressNote note{.at_start = self_.entries_at_start,
                                        .committed = committed,
                                        .old_process = entry.process,
-                                       .old_had = entry.had};
+                                       .old_had = entry.had,
+                                       .version_at_start = self_.version_at_start,
+                                       .version = version};
     if (last != note && send(node, note)) {
       last = note;
+      told_last_ = ++sent == kNotesMax ? node : NodeId();
     }
   }
 }

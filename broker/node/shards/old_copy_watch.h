@@ -28,10 +28,14 @@ namespace godwit::node {
 
 class OldCopyWatch {
  public:
+  // One call of `tell` sends at most so many notes. In a larger cluster the nodes take turns.
+  static constexpr std::size_t kNotesMax = 4;
+
   struct Self {
     std::string directory;  // It is empty on an edge node, whose watch expects no members.
     peer::Id process{};
     std::uint64_t entries_at_start = 0;
+    std::uint64_t version_at_start = 0;  // See shard_server::StoredProgress.
   };
   OldCopyWatch(Self self, Log log);
 
@@ -42,7 +46,7 @@ class OldCopyWatch {
   void hear(const transport::ProgressFrom& from);
   // Calls `send` for each node whose note has changed. `send` returns false if it could not send.
   using Send = std::function<bool(NodeId, const transport::ProgressNote&)>;
-  void tell(std::uint64_t committed, const Send& send);
+  void tell(std::uint64_t committed, const Send& send, std::uint64_t version = 0);
   // Reports that a leader has found that this node lacks entries that it had acknowledged.
   void was_cast_out();
 
@@ -63,6 +67,7 @@ class OldCopyWatch {
   bool was_cast_out_ = false;
   // This holds the last note that was sent to each node that understands notes.
   std::map<NodeId, std::optional<transport::ProgressNote>> told_;
+  NodeId told_last_;  // The next call begins behind this node, if the last one has met the limit.
 
   std::mutex mutex_;  // The service thread locks it to read the ledger, not to write the file.
   transport::ProgressLedger ledger_;  // Only the shard server's thread changes it, under mutex_.

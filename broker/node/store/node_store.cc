@@ -286,7 +286,8 @@ Result<void, Problems> NodeStore::load_member() {
                                                  .disk = identity().disk.bytes,
                                                  .zone = plan_.zone,
                                                  .patience = plan_.patience,
-                                                 .store_level = identity().format},
+                                                 .store_level = identity().format,
+                                                 .recopy_patience = plan_.recopy_patience},
                                         .known_disks = *std::move(peer_disks),
                                         .has_lost_writes = opened_.rows.recovery.dropped};
   auto found = shard_server::open_member(*opened_.rows.store, *opened_.markers.file, cycle_, start);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <string_view>
 
+#include "cluster/membership/spread/progress.h"
+
 namespace godwit::shard_server {
 
 MemberProbe::MemberProbe(MetricSheet& sheet)
@@ -16,12 +18,20 @@ MemberProbe::MemberProbe(MetricSheet& sheet)
                          "Edge nodes that are members of the cluster, as this node knows it."})),
       is_edge_(&sheet.add({MetricKind::kGauge, "godwit_node_is_edge",
                            "1 on an edge node, which holds connections and no replica."})),
+      copies_(&sheet.add({MetricKind::kGauge, "godwit_cluster_copies",
+                          "Copies that the cluster keeps of each shard."})),
+      tolerated_(&sheet.add({MetricKind::kGauge, "godwit_cluster_failures_tolerated",
+                             "Storage nodes that may fail now without stopping a shard."})),
+      to_move_(&sheet.add({MetricKind::kGauge, "godwit_cluster_replicas_to_move",
+                           "Replicas that are still to move to other nodes."})),
       made_(&sheet.add({MetricKind::kCounter, "godwit_replicas_renewed_total",
                         "Empty replicas that this node has made in place of lost ones."})),
+      dropped_(&sheet.add({MetricKind::kCounter, "godwit_replicas_dropped_total",
+                           "Replicas that this node has deleted because others have them."})),
       votes_moved_(&sheet.add({MetricKind::kCounter, "godwit_cluster_vote_changes_total",
                                "Changes of a group's voters that this node has begun."})) {
   constexpr std::array<std::string_view, membership::kConditions> kConditionNames{
-      "voting", "learning", "receiving", "missing", "following"};
+      "voting", "learning", "receiving", "missing", "following", "absent"};
   for (std::size_t one = 0; one < replicas_.size(); ++one) {
     replicas_.at(one) = &sheet.add({MetricKind::kGauge, "godwit_replicas",
                                     "This node's replicas of the shards and of the meta group.",
@@ -42,6 +52,11 @@ void MemberProbe::has(const membership::Record& record) {
   version_->set(static_cast<std::int64_t>(record.state ? record.state->version : 0));
   edges_->set(record.state ? std::ssize(record.state->edges) : 0);
   level_->set(record.state ? record.state->level() : 0);
+  if (const auto& state = record.state) {
+    copies_->set(
+        static_cast<std::int64_t>(state->is_spread() ? membership::kVoters : state->nodes.size()));
+    to_move_->set(static_cast<std::int64_t>(replicas_to_move(*state)));
+  }
 }
 
 void MemberProbe::has(std::span<const membership::Condition> replicas) {

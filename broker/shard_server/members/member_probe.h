@@ -21,6 +21,8 @@ class MemberProbe {
   void has(const membership::Record& record);
   void has(std::span<const membership::Condition> replicas);
   void replicas_made(std::size_t count) { made_->add(static_cast<std::int64_t>(count)); }
+  void replicas_dropped(std::size_t count) { dropped_->add(static_cast<std::int64_t>(count)); }
+  void tolerates(std::size_t failures) { tolerated_->set(static_cast<std::int64_t>(failures)); }
   void voters_changed() { votes_moved_->increment(); }
   // Counts a wait once, when it begins.
   void waits(const std::optional<membership::Wait>& wait);
@@ -31,7 +33,11 @@ class MemberProbe {
   Metric* level_;
   Metric* edges_;
   Metric* is_edge_;
+  Metric* copies_;
+  Metric* tolerated_;
+  Metric* to_move_;
   Metric* made_;
+  Metric* dropped_;
   Metric* votes_moved_;
   std::array<Metric*, membership::kConditions> replicas_{};
   std::array<Metric*, membership::kObstacles> waiting_{};

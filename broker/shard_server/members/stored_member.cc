@@ -5,7 +5,9 @@
 #include <utility>
 
 #include "broker/shard_server/common/mutant.h"
+#include "broker/shard_server/peers/incoming_snapshots.h"
 #include "cluster/replica/disk/recovery.h"
+#include "cluster/replica/snapshots/snapshot_chunk.h"
 #include "storage/seal.h"
 
 namespace godwit::shard_server {
@@ -48,6 +50,7 @@ class MemberOpening {
       give_up_all();
     }
     found_.record = *record ? **std::move(record) : make_record();
+    finish_drops();
     take_replicas();
     return std::move(found_);
   }
@@ -158,6 +161,31 @@ class MemberOpening {
     return std::ranges::any_of(groups_, &StoredGroup::has_taken_part);
   }
 
+  // A crash may have left the marker of a dropped replica, or the space of its rows.
+  void finish_drops() {
+    storage::Batch removal;
+    std::vector<raft::GroupId> unfinished;
+    for (std::uint32_t number = 0; number < groups_.size(); ++number) {
+      const raft::GroupId group(number);
+      if (!is_elsewhere(found_.record, group) || planted(Mutant::kKeepsDroppedMarker)) {
+        continue;
+      }
+      if (std::exchange(groups_[number], {}).exists()) {
+        unfinished.push_back(group);
+      }
+      replica::remove_replica(removal, group);
+      const storage::KeyRange state = all_generations(group);
+      for (const storage::Table table : replica::kStateTables) {
+        removal.remove_range(table, state.first, state.end);
+      }
+    }
+    if (unfinished.empty()) {
+      rows_.reclaim(removal);
+    } else {
+      cycle_.create({}, removal, unfinished);
+    }
+  }
+
   void take_replicas() {
     const bool is_empty = !found_.record.state && !found_.record.has_data;
     found_.self.has_remains = is_empty && has_taken_part();
@@ -191,6 +219,11 @@ class MemberOpening {
 Result<FoundMember, Misfit> open_member(storage::Store& rows, storage::MarkerStore& markers,
                                         replica::CommitCycle& cycle, const MemberStart& start) {
   return MemberOpening(rows, markers, cycle, start).open();
+}
+
+bool is_elsewhere(const Record& record, raft::GroupId group) {
+  return record.state && record.state->is_spread() &&
+         record.state->replica_on(group, record.node) == raft::ReplicaId();
 }
 
 void put_record(const Record& record, storage::Batch& batch) {

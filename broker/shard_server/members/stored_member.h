@@ -64,6 +64,10 @@ struct Misfit {
                                                       replica::CommitCycle& cycle,
                                                       const MemberStart& start);
 
+// Returns whether the cluster is spread and places no replica of the group on this node. The record
+// is then the tombstone of any replica that was here.
+[[nodiscard]] bool is_elsewhere(const membership::Record& record, raft::GroupId group);
+
 void put_record(const membership::Record& record, storage::Batch& batch);
 void remove_record(storage::Batch& batch);
 // Returns nothing if there is no record.

@@ -7,6 +7,7 @@
 
 #include "broker/shard_server/common/mutant.h"
 #include "cluster/membership/removal.h"
+#include "cluster/membership/spread/progress.h"
 #include "cluster/membership/votes.h"
 
 namespace godwit::shard_server {
@@ -22,6 +23,8 @@ constexpr Duration kSettledInterval = std::chrono::seconds(1);
 // A plan that was made just before a node began to stop may give it votes. The node waits this long
 // for such a plan, so that it can pass the votes on.
 constexpr Duration kNoticeOfStop = 5 * kChangingInterval;
+// A replica that is at most so many entries behind the outline of its node has caught up.
+constexpr std::uint64_t kBehindOutlineMax = 1'000;
 
 // Returns how long an obstacle has to last before an operator hears of it.
 Duration patience_with(membership::Obstacle obstacle) {
@@ -66,6 +69,23 @@ std::vector<replica::NewReplica> replicas_of(const membership::Change& change) {
         {group, change.replica, membership::first_configuration(change.record.state->founders)});
   }
   return replicas;
+}
+
+// Returns how many new replicas take the place of lost ones. The others come by a move.
+std::size_t renewed_by(const membership::Change& change) {
+  if (change.groups.empty() || change.replica == raft::ReplicaId(change.record.node.value())) {
+    return 0;
+  }
+  const membership::State& state = *change.record.state;
+  return static_cast<std::size_t>(std::ranges::count_if(change.groups, [&](raft::GroupId group) {
+    return !state.is_spread() || state.placement[group.value()].is_voter(change.replica);
+  }));
+}
+
+bool lacks_replicas(const membership::State& state, const membership::Report& report) {
+  return !is_complete(state, report) ||
+         (planted(Mutant::kMovesMakeUnready) &&
+          std::ranges::count(report.replicas, Condition::kLearns) > 0);
 }
 
 }  // namespace
@@ -128,6 +148,11 @@ void MembershipDriver::ask_for_level() {
   wake();
 }
 
+void MembershipDriver::ask_for_spread() {
+  membership_->ask_for_spread(needs_.shards.now());
+  wake();
+}
+
 void MembershipDriver::promise_level() {
   membership_->promise_level();
   wake();
@@ -164,8 +189,15 @@ void MembershipDriver::look(Instant now) {
     write(*std::move(change));
   }
 
-  const membership::Decision decision = membership_->decide();
-  if (decision.next && takes_part_) {
+  const raft::Raft* meta = needs_.shards.driver().find(kMetaGroup);
+  // The leader proposes only when it has applied its whole log. So if the entry is ever committed,
+  // it follows the very state from which it was planned, and no two committed states have one
+  // version.
+  const bool proposes =
+      takes_part_ && meta != nullptr && meta->leader() != nullptr &&
+      (meta->log().applied() == meta->log().last().index || planted(Mutant::kPlansOnOldState));
+  const membership::Decision decision = membership_->decide(proposes);
+  if (decision.next && proposes) {
     propose(*decision.next);
   }
   const bool is_reconciling = takes_part_ && reconcile();
@@ -176,7 +208,7 @@ void MembershipDriver::look(Instant now) {
   note(membership_->peers());
   note(decision.wait, now);
   is_changing_ = is_reconciling || decision.next || decision.wait || !takes_part_ || is_needed_ ||
-                 is_incomplete(membership_->record().node);
+                 has_moves_ || is_incomplete(membership_->record().node);
   next_look_ = now + (is_changing_ ? kChangingInterval : kSettledInterval);
 }
 
@@ -196,9 +228,6 @@ membership::LocalReplica MembershipDriver::local_replica(raft::GroupId group) co
   const raft::Configuration& applied = running->applied_configuration();
   const bool votes = votes_in(applied, running->replica) || planted(Mutant::kReadyBeforeVoting);
   if (votes || applied.is_member(running->replica)) {
-    // The meta group cannot commit a change without the replicas that are left.
-    const bool lags =
-        group != kMetaGroup && !needs_.leases.has_caught_up(shard_of(group), needs_.shards.now());
     const auto& state = membership_->record().state;
     const auto is_placed = [&](const raft::Configuration& one) {
       return state && !one.joint() && one.voters() == state->placement[group.value()].voters();
@@ -206,19 +235,36 @@ membership::LocalReplica MembershipDriver::local_replica(raft::GroupId group) co
     // A change for an earlier placement is in force as soon as it is in the log, and needs its
     // voters even if the placement has gone back to the applied ones.
     const bool is_settled = is_placed(applied) && is_placed(running->raft.configuration());
-    return {running->replica, votes ? Condition::kVotes : Condition::kFollows, lags, is_settled};
+    return {running->replica, votes ? Condition::kVotes : Condition::kFollows, lags(*running),
+            is_settled};
   }
   return {running->replica,
           needs_.storage.incoming().is_arriving(group) ? Condition::kReceives : Condition::kLearns};
 }
 
+bool MembershipDriver::lags(const replica::Group& group) const {
+  if (group.id == kMetaGroup) {
+    return false;  // The meta group cannot commit a change without the replicas that are left.
+  }
+  // The lease speaks of what the fronts follow, which beside a learner may be an outline.
+  const KnownShard& known = std::as_const(needs_.shards).known().at(shard_of(group.id));
+  return !needs_.leases.has_caught_up(known.id(), needs_.shards.now()) ||
+         (known.follows_outline() &&
+          group.applied().value() + kBehindOutlineMax < known.applied().value());
+}
+
 // --- this node's record and replicas -------------------------------------------------------------
 
 void MembershipDriver::write(membership::Change change) {
-  replica::Creation creation{.replicas = replicas_of(change)};
+  replica::Creation creation{.replicas = replicas_of(change), .dropped = change.dropped};
   put_record(change.record, creation.beside);
-  for (const raft::GroupId group : change.groups) {
-    needs_.storage.give_up(group, creation.beside, needs_.router.to_fronts());
+  if (change.record.state && change.record.state->is_spread()) {
+    needs_.storage.spread(needs_.router.to_fronts());
+  }
+  for (const auto* groups : {&change.groups, &change.dropped}) {
+    for (const raft::GroupId group : *groups) {
+      needs_.storage.give_up(group, creation.beside, needs_.router.to_fronts());
+    }
   }
   needs_.shards.queue().create(std::move(creation));
   writing_ = std::move(change);
@@ -231,9 +277,8 @@ void MembershipDriver::written() {
   for (const replica::NewReplica& created : replicas_of(change)) {
     needs_.storage.begin(created);
   }
-  if (change.replica != raft::ReplicaId(change.record.node.value())) {
-    probe_.replicas_made(change.groups.size());
-  }
+  probe_.replicas_made(renewed_by(change));
+  probe_.replicas_dropped(change.dropped.size());
   tell_acquaintances(true);
   wake();
 }
@@ -247,6 +292,10 @@ void MembershipDriver::follow_record() {
   }
   needs_.shards.raise_level(record.state->level());  // The mark was made before the record.
   Answers& answers = needs_.router.to_fronts();
+  if (record.state->is_spread()) {
+    needs_.storage.spread(answers);
+    has_moves_ = replicas_to_move(*record.state) > 0;
+  }
   if (needs_.shards.identity().node != record.node) {
     needs_.shards.name(record.node);
     needs_.peers.name(record.node);
@@ -276,16 +325,10 @@ void MembershipDriver::tell_acquaintances(bool has_new_record) {
 
 // --- the groups that are led here ----------------------------------------------------------------
 
-// The leader has applied its whole log. So if this entry is ever committed, it follows the very
-// state from which it was planned, and no two committed states have the same version.
 void MembershipDriver::propose(const membership::State& next) {
-  const raft::Raft* core = needs_.shards.driver().find(kMetaGroup);
-  if (core != nullptr && core->leader() != nullptr &&
-      (core->log().applied() == core->log().last().index || planted(Mutant::kPlansOnOldState))) {
-    // After a refusal, the next look plans again.
-    static_cast<void>(needs_.shards.driver().propose(
-        kMetaGroup, std::array{raft::make_payload(membership::encode(next))}));
-  }
+  // After a refusal, the next look plans again.
+  static_cast<void>(needs_.shards.driver().propose(
+      kMetaGroup, std::array{raft::make_payload(membership::encode(next))}));
 }
 
 bool MembershipDriver::reconcile() {
@@ -353,10 +396,11 @@ void MembershipDriver::note(const membership::Peers& peers) {
   const membership::State& state = *membership_->record().state;
   for (const membership::Node& node : state.nodes) {
     const membership::Report* report = report_of(state, peers, node);
-    if (report != nullptr && !std::ranges::all_of(report->replicas, membership::is_whole)) {
+    if (report != nullptr && lacks_replicas(state, *report)) {
       incomplete_.push_back(node.id);
     }
   }
+  probe_.tolerates(failures_tolerated(state, peers));
   formers_.look(state, peers, needs_.shards.now());
   if (own.is_edge) {
     return;
@@ -364,7 +408,7 @@ void MembershipDriver::note(const membership::Peers& peers) {
   const membership::Node& self = *state.find(own.node);
   has_retired_ = may_stop_for_good(state, peers, self);
   if (leaves_since_ && needs_.peers.reaches_majority()) {
-    const bool may_get_votes = state.nodes.size() > membership::kVoters &&
+    const bool may_get_votes = !state.is_spread() && state.nodes.size() > membership::kVoters &&
                                needs_.shards.now() < *leaves_since_ + kNoticeOfStop;
     is_needed_ = may_get_votes || membership::is_needed(state, peers, self);
   }
@@ -389,6 +433,15 @@ bool MembershipDriver::has_former_owner(const LocalShard& local) const {
 
 bool MembershipDriver::is_former(NodeId node) const {
   return membership_ && membership_->record().state && membership_->record().state->is_former(node);
+}
+
+bool MembershipDriver::should_witness(NodeId node) const {
+  if (!membership_ || !membership_->record().state) {
+    return false;
+  }
+  const membership::State& state = *membership_->record().state;
+  return state.is_spread() ? membership::votes_on(state.placement[kMetaGroup.value()], node)
+                           : !is_edge(node);
 }
 
 bool MembershipDriver::is_incomplete(NodeId node) const {

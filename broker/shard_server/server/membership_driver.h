@@ -2,6 +2,7 @@
 // groups and the other nodes (docs/internals/membership.md). It has three tasks:
 //
 // - It writes the node's record, and makes the replicas that the placement gives to this process.
+//   In a spread cluster the same write drops those that the placement no longer names.
 // - If this node leads the meta group, it proposes what the plan decides.
 // - It moves each group that this node leads one step towards its placement.
 //
@@ -70,6 +71,8 @@ class MembershipDriver {
 
   void ask_for(const membership::Removal& removal);
   void ask_for_level();
+  // See Membership::ask_for_spread.
+  void ask_for_spread();
   // See Membership::promise_level.
   void promise_level();
   // Asks the cluster to move this node's votes, because it stops.
@@ -93,7 +96,11 @@ class MembershipDriver {
   // before it passes any further work to the disk.
   [[nodiscard]] bool needs_mark() const { return membership_ && membership_->needs_mark(); }
   // Returns whether a member has reported a replica that is missing or new. It may be this node.
+  // In a spread cluster a replica that arrives by a move does not count.
   [[nodiscard]] bool is_incomplete(NodeId node) const;
+  // Returns whether the shards should have this node as a witness: every storage node, or in a
+  // spread cluster the voters of the meta group.
+  [[nodiscard]] bool should_witness(NodeId node) const;
   // Returns whether a former storage node is still attached to the shard. Its clients
   // wait for the end of its lease then, wherever they connect (P-9). This node must take part.
   [[nodiscard]] bool has_former_owner(const LocalShard& local) const;
@@ -108,7 +115,8 @@ class MembershipDriver {
   // Returns whether this process has had an amnesiac replica (P-13). The answer stays after the
   // replica is renewed, which may take only milliseconds.
   [[nodiscard]] bool was_cast_out() const { return was_cast_out_; }
-  // Returns a time until which the replica here has applied all that was acknowledged.
+  // Returns a time until which the replica here has applied all that was acknowledged. It speaks of
+  // the outline instead while LocalShards::current is null.
   [[nodiscard]] Instant has_all_until(ShardId shard) const {
     return needs_.leases.has_all_until(shard);
   }
@@ -122,6 +130,8 @@ class MembershipDriver {
 
  private:
   [[nodiscard]] membership::LocalReplica local_replica(raft::GroupId group) const;
+  // See membership::Report::lagging.
+  [[nodiscard]] bool lags(const replica::Group& group) const;
   void write(membership::Change change);
   // Makes the other roles exchange messages with the members that the record names.
   void follow_record();
@@ -142,6 +152,7 @@ class MembershipDriver {
   std::optional<membership::Change> writing_;
   bool takes_part_ = true;
   std::vector<NodeId> incomplete_;
+  bool has_moves_ = false;  // The stored state has replicas that are still to move.
   std::optional<Instant> leaves_since_;
   bool is_needed_ = false;
   bool has_retired_ = false;

@@ -12,6 +12,10 @@ Bytes encode(const ProgressNote& note) {
   put_big_endian(bytes, note.committed, 8);
   append(bytes, note.old_process);
   put_big_endian(bytes, note.old_had, 8);
+  if (note.version > 0) {
+    put_big_endian(bytes, note.version_at_start, 8);
+    put_big_endian(bytes, note.version, 8);
+  }
   return bytes;
 }
 
@@ -22,6 +26,10 @@ std::optional<ProgressNote> decode_progress_note(ByteView bytes) {
   note.committed = reader.number(8);
   std::ranges::copy(reader.run(note.old_process.size()), note.old_process.begin());
   note.old_had = reader.number(8);
+  if (reader.left() > 0) {
+    note.version_at_start = reader.number(8);
+    note.version = reader.number(8);
+  }
   return reader.ok() && reader.left() == 0 ? std::optional(note) : std::nullopt;
 }
 

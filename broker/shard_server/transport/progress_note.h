@@ -1,9 +1,10 @@
 // Nodes tell each other how much their disks hold, so that a store which was replaced by an older
 // copy is noticed (broker/node/shards/old_copy_watch.h). Each figure is a sum of log indexes
-// over all shards.
+// over the shards that the sender has (members/stored_progress.h).
 //
 // A note is a frame on the status stream: at_start u64, committed u64, old_process 16 bytes,
-// old_had u64, all big-endian. The functions are pure.
+// old_had u64, all big-endian. A node of a spread cluster adds version_at_start u64 and version
+// u64. The functions are pure.
 #pragma once
 
 #include <cstdint>
@@ -22,6 +23,9 @@ struct ProgressNote {
   // has found no such case.
   peer::Id old_process{};
   std::uint64_t old_had = 0;
+  // `at_start` and `committed` were counted under these versions of a spread state.
+  std::uint64_t version_at_start = 0;
+  std::uint64_t version = 0;
   friend bool operator==(const ProgressNote&, const ProgressNote&) = default;
 };
 

@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include <fstream>
+#include <set>
 
 #include "tests/unit/node/store_kit.h"
 
@@ -16,8 +17,8 @@ class OldCopyWatchTest : public testing::Test {
   // Represents one process of a node.
   struct Process {
     Process(NodeId its_node, const peer::Id& its_id, const std::string& directory,
-            std::uint64_t entries)
-        : node(its_node), id(its_id), watch({directory, id, entries}, Log(lines)) {
+            std::uint64_t entries, std::uint64_t version = 0)
+        : node(its_node), id(its_id), watch({directory, id, entries, version}, Log(lines)) {
       watch.expect({{NodeId(1), "a:1"}, {NodeId(2), "b:1"}, {NodeId(3), "c:1"}});
     }
     NodeId node;
@@ -32,21 +33,22 @@ class OldCopyWatchTest : public testing::Test {
     witness_.emplace(NodeId(2), peer::Id{std::byte{++starts_}}, witness_folder_.path(""), 0);
   }
   // Node 1 starts with `entries`, reports `committed`, and receives the reply.
-  void run(std::uint64_t entries, std::uint64_t committed) {
-    node_.emplace(NodeId(1), peer::Id{std::byte{++starts_}}, folder_.path(""), entries);
+  void run(std::uint64_t entries, std::uint64_t committed, std::uint64_t version = 0) {
+    node_.emplace(NodeId(1), peer::Id{std::byte{++starts_}}, folder_.path(""), entries, version);
     node_->watch.meet(NodeId(2), peer::kProgressLevel);
     witness_->watch.meet(NodeId(1), peer::kProgressLevel);
     tell(*witness_, *node_, 0);  // The witness still reports on the previous process.
-    tell(*node_, *witness_, committed);
+    tell(*node_, *witness_, committed, version);
     tell(*witness_, *node_, 0);
   }
-  static int tell(Process& from, Process& to, std::uint64_t committed) {
+  static int tell(Process& from, Process& to, std::uint64_t committed, std::uint64_t version = 0) {
     int notes = 0;
-    from.watch.tell(committed, [&](NodeId /*to*/, const transport::ProgressNote& note) {
-      to.watch.hear({from.node, from.id, note});
+    const auto send = [&](NodeId /*to*/, const transport::ProgressNote& note) {
+      to.watch.hear({from.node, from.id, transport::decode_progress_note(encode(note)).value()});
       ++notes;
       return true;
-    });
+    };
+    from.watch.tell(committed, send, version);
     return notes;
   }
 
@@ -150,6 +152,51 @@ TEST_F(OldCopyWatchTest, says_once_that_leaders_have_cast_the_node_out) {
   EXPECT_TRUE(witness_->watch.is_old_copy());
   EXPECT_THAT(witness_->lines.text(), testing::StartsWith("event=node_cast_out "));
   EXPECT_EQ(std::ranges::count(witness_->lines.text(), '\n'), 1);
+}
+
+TEST_F(OldCopyWatchTest, takes_no_dropped_replica_for_a_loss) {
+  run(0, 900);
+  tell(*node_, *witness_, 600, 7);
+  run(600, 650, 7);
+  run(300, 300, 8);  // The node was killed before it could tell of this drop.
+  witness_->watch.keep();
+  EXPECT_EQ(witness_->lines.text(), "");
+  start_witness();
+  run(300, 300, 8);
+  EXPECT_EQ(node_->lines.text() + witness_->lines.text(), "");
+}
+
+TEST_F(OldCopyWatchTest, notices_a_copy_from_before_a_drop_although_it_has_more_entries) {
+  run(0, 900, 7);
+  tell(*node_, *witness_, 0, 8);
+  witness_->watch.keep();
+  start_witness();
+  run(900, 900, 7);
+  EXPECT_TRUE(node_->watch.is_old_copy());
+}
+
+TEST_F(OldCopyWatchTest, notices_a_copy_from_after_a_drop) {
+  run(0, 900, 7);
+  tell(*node_, *witness_, 400, 8);
+  run(399, 399, 8);
+  EXPECT_TRUE(node_->watch.is_old_copy());
+}
+
+TEST_F(OldCopyWatchTest, tells_the_nodes_of_a_large_cluster_in_turn) {
+  std::map<NodeId, std::string> members;
+  for (std::uint64_t id = 1; id <= 3 * OldCopyWatch::kNotesMax; ++id) {
+    members[NodeId(id)] = "a:1";
+    witness_->watch.expect(members);
+    witness_->watch.meet(NodeId(id), peer::kProgressLevel);
+  }
+  std::set<NodeId> told;
+  for (std::uint64_t call = 1; call <= 3; ++call) {
+    witness_->watch.tell(call, [&](NodeId to, const transport::ProgressNote& /*note*/) {
+      told.insert(to);
+      return true;
+    });
+    EXPECT_EQ(told.size(), call * OldCopyWatch::kNotesMax);
+  }
 }
 
 }  // namespace
