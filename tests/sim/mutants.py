@@ -5,7 +5,7 @@
   mutants.py --clean DIR       checks that no program or library of a build has a planted bug
 
 A bug is found when a scenario (build/mutants/bin/raft_scenarios) or a simulator (godwit_sim,
-godwit_session_sim, godwit_server_sim, godwit_member_sim, godwit_scale_sim, godwit_node_sim,
+godwit_session_sim, godwit_server_sim, godwit_member_sim, godwit_scale_sim, godwit_spread_sim, godwit_node_sim,
 godwit_cluster_sim, godwit_storm_sim, model_check_nodes, model_check_store, N seeds each) fails with it, also by a
 CHECK. Fails if one survives. Only the number of seeds limits a search, so the speed of the machine
 does not change the result. A search that is killed, as after --cpu-seconds, fails as UNDECIDED.
@@ -33,10 +33,11 @@ OF_THE_BROKER = 300  # Bugs from this number on do not concern consensus.
 # These bugs need replicas that are compared, with state snapshots and large payloads: godwit_server_sim.
 OF_SNAPSHOTS = {211, 344, 346, 359, 360, 361, *range(600, 610)}
 # These bugs need several brokers.
-OF_THE_CLUSTER = {*range(332, 337), 340, 341, *range(362, 400), *range(412, 430), *range(540, 550), 620, 621}
+OF_THE_CLUSTER = {*range(332, 337), 340, 341, *range(362, 400), *range(412, 430), 540, 620, 621}
 OF_THE_MODEL = {*range(382, 385), *range(417, 421)}  # These bugs show without any fault.
 OF_MEMBERSHIP = range(500, 520)  # These bugs need disks that vanish.
 OF_SCALING = range(520, 540)  # These bugs need nodes that come and go.
+OF_SPREADING = range(541, 560)  # These bugs need replicas that move.
 OF_CLUSTER_SCENARIOS = range(610, 620)  # These bugs need a script with edge nodes or witnesses.
 OF_STORMS = {395, 427}  # These bugs need a load that makes a node slow.
 OF_THE_STORE = {422, 423}  # These bugs show without any fault, in a single node with its store.
@@ -126,6 +127,8 @@ def find(mutant, options):
         return find_by_cluster_scenario(mutant, options)
     if mutant.number in OF_SNAPSHOTS:
         return find_by_seed("godwit_server_sim", mutant, options)
+    if mutant.number in OF_SPREADING:
+        return find_by_seed("godwit_spread_sim", mutant, options)
     if mutant.number in OF_SCALING:
         return find_by_seed("godwit_scale_sim", mutant, options)
     if mutant.number in OF_MEMBERSHIP:

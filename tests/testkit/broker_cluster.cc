@@ -2,8 +2,10 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <vector>
 
+#include "tests/testkit/server_cluster.h"
 #include "tests/testkit/shorthand.h"
 
 namespace godwit::testkit {
@@ -20,12 +22,12 @@ BrokerCluster::BrokerCluster(const WorldOptions& options, const shard_server::Se
           [this](std::size_t place) {
             return nodes_.at(place) == nullptr ? nullptr : &node(place).shards().server();
           },
-          shard_server::kPlacesMax) {
+          kPlaces) {
   std::vector<NodeId> members;
   for (std::size_t place = 0; place < shard_server::kNodes; ++place) {
     members.push_back(shard_server::node_at(place));
   }
-  for (std::size_t place = 0; place < shard_server::kPlacesMax; ++place) {
+  for (std::size_t place = 0; place < kPlaces; ++place) {
     disks_.at(place).node = shard_server::node_at(place);
     disks_.at(place).members = members;
     if (place < shard_server::kNodes) {
@@ -44,6 +46,26 @@ void BrokerCluster::raise_level() {
     }
   }
   pass(std::chrono::seconds(2));
+}
+
+void BrokerCluster::spread() {
+  raise_level();
+  for (const auto& one : nodes_) {
+    if (one != nullptr) {
+      one->shards().server().members().ask_for_spread();
+    }
+  }
+  await_moves();
+}
+
+void BrokerCluster::await_moves() {
+  const auto rests = [](const std::unique_ptr<FrontWorld>& one) {
+    return one == nullptr || one->shards().server().shards().identity().is_edge ||
+           (one->shards().server().is_ready() && rests_spread(one->shards().server()));
+  };
+  for (const Instant end = now_ + kAwaitedMax; !std::ranges::all_of(nodes_, rests); pass(kSoon)) {
+    ASSERT_LT(now_, end) << "the replicas do not come to rest";
+  }
 }
 
 void BrokerCluster::start(std::size_t place) {
@@ -90,7 +112,7 @@ void BrokerCluster::stall(std::size_t place, Duration time) {
 
 void BrokerCluster::pass(Duration time) {
   for (const Instant end = now_ + time; now_ < end;) {
-    for (std::size_t place = 0; place < shard_server::kPlacesMax; ++place) {
+    for (std::size_t place = 0; place < kPlaces; ++place) {
       if (nodes_.at(place) != nullptr && place != stalled_) {
         node(place).settle();
         network_.take_from(place, node(place).shards().kit().take_to_peers(), now_);

@@ -15,12 +15,20 @@ namespace godwit::testkit {
 
 class BrokerCluster {
  public:
+  static constexpr std::size_t kPlaces = 9;
+
   // Returns when all nodes accept clients. `options` apply to every node, apart from its shards.
   explicit BrokerCluster(const WorldOptions& options = {},
                          const shard_server::ServerLimits& limits = {});
 
   // Raises the cluster to membership::kScaleLevel.
   void raise_level();
+  // Raises the level, asks for three copies of each shard, and calls `await_moves`.
+  void spread();
+  // Lets time pass until all storage nodes that run are ready, and no replica has to move.
+  void await_moves();
+  // Changes to a disk apply to the node that starts with it afterwards.
+  [[nodiscard]] shard_server::Disk& disk(std::size_t place) { return disks_.at(place); }
   // Advances the time and runs everything that is due, on all nodes.
   void pass(Duration time);
   [[nodiscard]] Instant now() const { return now_; }
@@ -63,6 +71,9 @@ class BrokerCluster {
     network_.hold(one, other, streams);
   }
   void mend() { network_.mend(); }
+  void delay_frames_to(std::size_t place, Duration delay) {
+    network_.delay_frames_to(place, delay);
+  }
 
  private:
   static constexpr Duration kRound = std::chrono::milliseconds(5);
@@ -71,10 +82,9 @@ class BrokerCluster {
   WorldOptions options_;
   shard_server::ServerLimits limits_;
   Instant now_{std::chrono::hours(1)};
-  std::array<shard_server::Disk, shard_server::kPlacesMax> disks_;
-  std::array<std::uint8_t, shard_server::kPlacesMax> lives_{};
-  std::array<std::unique_ptr<FrontWorld>, shard_server::kPlacesMax>
-      nodes_;  // Destroyed before the disks.
+  std::array<shard_server::Disk, kPlaces> disks_;
+  std::array<std::uint8_t, kPlaces> lives_{};
+  std::array<std::unique_ptr<FrontWorld>, kPlaces> nodes_;  // Destroyed before the disks.
   shard_server::ServerNetwork network_;
   std::optional<std::size_t> stalled_;
 };

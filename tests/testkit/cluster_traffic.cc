@@ -29,7 +29,8 @@ void ClusterTraffic::publish(ServerCluster& cluster, ShardId shard) {
   if (!leader) {
     return;
   }
-  const std::uint64_t number = ++published_;
+  published_.push_back(shard);
+  const std::uint64_t number = published_.size();
   const std::string topic = std::to_string(number) + "/" + std::to_string(number % 4);
   mail_publish(
       cluster.server(*leader),
@@ -91,13 +92,15 @@ records::Owned ClusterTraffic::owned(ShardId shard, std::size_t client) const {
 std::string ClusterTraffic::missing(ShardServer& server) const {
   std::set<std::uint64_t> left = acknowledged_;
   left.erase(0);  // This is the token of `replace`.
-  for (std::uint16_t shard = 0; shard < kShards; ++shard) {
-    const auto read = server.shards()
-                          .replica(ShardId(shard))
-                          .shard()
-                          .for_each_retained([&](records::ShardTime /*time*/, ByteView record) {
-                            left.erase(std::stoull(payload_of(whole(server, record))));
-                          });
+  std::erase_if(left, [&](std::uint64_t number) {
+    return is_elsewhere(server.members().membership().record(),
+                        group_of(published_.at(number - 1)));
+  });
+  for (const LocalShard& local : server.shards()) {
+    const auto read =
+        local.replica->shard().for_each_retained([&](records::ShardTime /*time*/, ByteView record) {
+          left.erase(std::stoull(payload_of(whole(server, record))));
+        });
     if (!read) {
       return read.error().text;
     }

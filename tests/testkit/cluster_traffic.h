@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "tests/testkit/server_cluster.h"
 
@@ -27,7 +28,7 @@ class ClusterTraffic {
   void end(ServerCluster& cluster, ShardId shard, std::size_t client);
 
   [[nodiscard]] std::size_t acknowledged() const { return acknowledged_.size(); }
-  // Names an acknowledged message that this node lacks; empty means that it has all.
+  // Names an acknowledged message that a replica of this node lacks; empty means none.
   [[nodiscard]] std::string missing(ShardServer& server) const;
 
  private:
@@ -35,7 +36,7 @@ class ClusterTraffic {
   [[nodiscard]] records::Owned owned(ShardId shard, std::size_t client) const;
 
   std::size_t replaced_ = 0;
-  std::uint64_t published_ = 0;
+  std::vector<ShardId> published_;  // The shard of each message, whose numbers begin at 1.
   std::set<std::uint64_t> acknowledged_;
   std::map<std::pair<ShardId, std::size_t>, records::Owned> owners_;
 };

@@ -46,7 +46,7 @@ FoundMember begin_as_edge(Disk& disk, std::uint8_t life) {
   disk.store = {};
   membership::DiskId id = disk.id();
   id.back() = std::byte{life};
-  return {.self = {.shape = shape_of(disk.members.size()),
+  return {.self = {.shape = shape_of(disk.members.size(), disk.shards),
                    .address = address_at(disk.node.value() - 1),
                    .disk = id,
                    .is_edge = true},
@@ -69,13 +69,19 @@ std::unique_ptr<storage::Cursor> FaultyStore::scan(storage::Table table,
 }
 
 const membership::Address& address_at(std::size_t place) {
-  static const std::array<membership::Address, 6> kAddresses{"a:1", "b:1", "c:1",
-                                                             "d:1", "e:1", "f:1"};
-  return kAddresses.at(place);
+  static const auto kAll = [] {
+    constexpr std::size_t kLetters = 26;
+    std::array<membership::Address, kAddresses> all;
+    for (std::size_t one = 0; one < all.size(); ++one) {
+      all.at(one) = std::string(1 + one / kLetters, static_cast<char>('a' + one % kLetters)) + ":1";
+    }
+    return all;
+  }();
+  return kAll.at(place);
 }
 
-membership::Shape shape_of(std::size_t seeds) {
-  membership::Shape shape{.groups = kShards + 1};
+membership::Shape shape_of(std::size_t seeds, std::uint16_t shards) {
+  membership::Shape shape{.groups = shards + 1U};
   for (std::size_t place = 0; place < seeds; ++place) {
     shape.seeds.push_back(address_at(place));
   }
@@ -148,10 +154,11 @@ void NodeKit::start(Disk& disk, std::uint8_t life, const ServerLimits& limits,
                      .process = process,
                      .hash_key = {life, 3},
                      .is_clustered = disk.is_clustered(),
-                     .shard_count = kShards,
+                     .shard_count = disk.shards,
                      .wall_at_start = records::from_milliseconds(
-                         kWallAtStart + static_cast<std::uint64_t>(now_.time_since_epoch() /
-                                                                   std::chrono::milliseconds(1))),
+                         kWallAtStart +
+                         static_cast<std::uint64_t>((now_.time_since_epoch() + disk.wall_ahead) /
+                                                    std::chrono::milliseconds(1))),
                      .started = now_,
                      .level = disk.is_clustered() ? membership::kFirstLevel : disk.level,
                      .is_edge = disk.is_edge},
@@ -179,7 +186,7 @@ void NodeKit::start(Disk& disk, std::uint8_t life, const ServerLimits& limits,
 
 std::vector<FoundReplica> NodeKit::find_shards(Disk& disk, replica::CommitCycle& cycle) {
   std::vector<FoundReplica> shards;
-  for (std::uint16_t number = 0; number < kShards; ++number) {
+  for (std::uint16_t number = 0; number < disk.shards; ++number) {
     FoundReplica found{.group = group_of(ShardId(number)),
                        .id = raft::ReplicaId(disk.node.value()),
                        .generation = 0};
@@ -198,7 +205,7 @@ std::vector<FoundReplica> NodeKit::find_shards(Disk& disk, replica::CommitCycle&
 }
 
 std::optional<FoundMember> NodeKit::find_member(Disk& disk) {
-  MemberStart start{.self = {.shape = shape_of(disk.members.size()),
+  MemberStart start{.self = {.shape = shape_of(disk.members.size(), disk.shards),
                              .address = address_at(disk.node.value() - 1),
                              .disk = disk.id(),
                              .zone = disk.zone,
@@ -207,6 +214,7 @@ std::optional<FoundMember> NodeKit::find_member(Disk& disk) {
                              .store_level = disk.level,
                              .edge_patience = kEdgeGoneAfter},
                     .has_lost_writes = std::exchange(disk.has_lost_writes, false)};
+  start.self.recopy_patience = disk.recopy_after;
   if (disk.serial == 0 && disk.store.size_bytes() == 0) {
     replica::CommitCycle earlier(disk.store, disk.markers);
     static_cast<void>(find_shards(disk, earlier));
@@ -219,6 +227,7 @@ std::optional<FoundMember> NodeKit::find_member(Disk& disk) {
     misfit_ = found.error();
     return std::nullopt;
   }
+  at_start_ = progress_at_start(found->record, found->replicas);
   return *std::move(found);
 }
 
@@ -297,6 +306,29 @@ void NodeKit::cycle() {
                       work.creation->replicas.end());
     }
   }
+}
+
+void NodeKit::cycle_without_markers(Disk& disk) {
+  replica::CommitWork last{};
+  for (replica::CommitWork& work : gathered_) {
+    if (work.creation) {
+      last.creation = std::exchange(work.creation, std::nullopt);
+    }
+  }
+  cycle();
+  const storage::MemoryMarkerStore before = disk.markers;
+  gathered_.push_back(std::move(last));
+  cycle();
+  disk.markers = before;
+}
+
+const replica::Creation* NodeKit::creation() const {
+  for (const replica::CommitWork& work : gathered_) {
+    if (work.creation) {
+      return &*work.creation;
+    }
+  }
+  return nullptr;
 }
 
 std::vector<Answers::One> NodeKit::round() {

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "broker/shard_server/members/stored_progress.h"
 #include "broker/shard_server/shard_turn.h"
 #include "storage/memory_marker_store.h"
 #include "tests/testkit/lossy_store.h"
@@ -22,9 +23,11 @@ inline constexpr std::uint16_t kThreads = 2;  // Threads that are told of routes
 inline constexpr Duration kGoneAfter = std::chrono::seconds(3);  // See membership::Self::patience.
 inline constexpr Duration kEdgeGoneAfter = std::chrono::seconds(12);  // Likewise `edge_patience`.
 
+// There is an address for each storage node of the largest cluster, and for one that is too many.
+inline constexpr std::size_t kAddresses = membership::kNodesMax + 1;
 // Places count from 0. The first three are the seeds.
 [[nodiscard]] const membership::Address& address_at(std::size_t place);
-[[nodiscard]] membership::Shape shape_of(std::size_t seeds);
+[[nodiscard]] membership::Shape shape_of(std::size_t seeds, std::uint16_t shards = kShards);
 
 // A Disk holds the state that survives the process.
 struct Disk {
@@ -47,7 +50,10 @@ struct Disk {
   storage::MemoryMarkerStore markers;
   // Index of the first unreadable row among those that the state is read from; empty means none.
   std::optional<std::size_t> unreadable_row;
-  bool is_edge = false;  // Each process is an edge node, and begins with an empty store.
+  bool is_edge = false;            // Each process is an edge node, and begins with an empty store.
+  std::uint16_t shards = kShards;  // Only a node without fronts may have another number.
+  Duration recopy_after = std::chrono::minutes(10);  // See membership::Self::recopy_patience.
+  Duration wall_ahead{};  // The wall clock of the machine is wrong by this much.
 };
 inline constexpr std::string_view kUnreadable = "the disk cannot read";
 
@@ -96,6 +102,10 @@ class NodeKit final : public Clock, public Random, private TurnOutput {
   void turn_alone();
   // Runs a commit cycle on the gathered work; the shard thread gets the result in its next turn.
   void cycle();
+  // Runs a cycle up to the rows of its creation, without their markers. The process must end then.
+  void cycle_without_markers(Disk& disk);
+  // Returns the change of the record and the replicas that the next cycle writes, or null.
+  [[nodiscard]] const replica::Creation* creation() const;
   // Passes the finished commits to the shard server, as happens at the start of a turn.
   void take_finished();
   // These return whether a commit cycle, or a turn, has work to do.
@@ -127,6 +137,7 @@ class NodeKit final : public Clock, public Random, private TurnOutput {
   [[nodiscard]] std::vector<replica::NewReplica> take_created() {
     return std::exchange(created_, {});
   }
+  [[nodiscard]] const StoredProgress& at_start() const { return at_start_; }
   [[nodiscard]] const MetricSheet& metrics() const { return sheet_; }
   [[nodiscard]] Instant now() const override;
   [[nodiscard]] std::uint64_t next_u64() override { return random_(); }
@@ -160,6 +171,7 @@ class NodeKit final : public Clock, public Random, private TurnOutput {
   std::vector<Finished> finished_;
   std::vector<replica::NewReplica> created_;
   std::optional<Misfit> misfit_;
+  StoredProgress at_start_;
   bool says_farewell_ = false;
   std::string problem_;  // The error of the start, if any.
 };

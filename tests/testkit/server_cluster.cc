@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "cluster/membership/spread/progress.h"
+
 namespace godwit::shard_server {
 namespace {
 
@@ -29,12 +31,36 @@ bool stores_only_used_payloads(const ShardServer& server) {
   return pieces == 0 && shard::list_payloads(server.shards().rows()).value() == used;
 }
 
+bool follows_placement(ShardServer& server) {
+  const membership::Record& record = server.members().membership().record();
+  for (std::uint32_t number = 0; record.state && number < record.state->placement.size();
+       ++number) {
+    const raft::GroupId group(number);
+    const replica::Group* one = server.shards().driver().find_group(group);
+    if ((one == nullptr) != is_elsewhere(record, group) ||
+        (one != nullptr && one->applied_configuration() != record.state->placement[number])) {
+      return false;
+    }
+  }
+  return record.state.has_value();
+}
+
+bool rests_spread(ShardServer& server) {
+  const auto& state = server.members().membership().record().state;
+  return state && state->is_spread() && follows_placement(server) &&
+         membership::replicas_to_move(*state) == 0;
+}
+
 ServerCluster::ServerCluster(std::uint64_t seed, const ServerLimits& limits, Hear hear,
                              std::uint8_t serial, std::size_t places)
+    : ServerCluster(seed, limits, std::move(hear), Disk{.serial = serial}, places) {}
+
+ServerCluster::ServerCluster(std::uint64_t seed, const ServerLimits& limits, Hear hear,
+                             const Disk& disk, std::size_t places)
     : limits_(limits),
       places_(places),
       hear_(std::move(hear)),
-      last_serial_(serial),
+      last_serial_(disk.serial),
       network_(
           seed, [this](std::size_t node) { return runs(node) ? &server(node) : nullptr; }, places) {
   std::vector<NodeId> members;
@@ -42,9 +68,10 @@ ServerCluster::ServerCluster(std::uint64_t seed, const ServerLimits& limits, Hea
     members.emplace_back(node + 1);
   }
   for (std::size_t node = 0; node < places_; ++node) {
+    disks_[node] = disk;
     disks_[node].node = node_at(node);
     disks_[node].members = members;
-    disks_[node].serial = node < kNodes ? serial : ++last_serial_;
+    disks_[node].serial = node < kNodes ? disk.serial : ++last_serial_;
     if (node < kNodes) {
       start(node);
     }
@@ -58,6 +85,14 @@ std::vector<std::size_t> ServerCluster::all() const {
       places.push_back(node);
     }
   }
+  return places;
+}
+
+std::vector<std::size_t> ServerCluster::holders(raft::GroupId group) const {
+  std::vector<std::size_t> places = all();
+  std::erase_if(places, [&](std::size_t node) {
+    return runs(node) && is_elsewhere(kits_[node]->server().members().membership().record(), group);
+  });
   return places;
 }
 
@@ -97,9 +132,12 @@ bool ServerCluster::raise_level() {
 
 Disk ServerCluster::swap_disk(std::size_t node) {
   Disk& disk = disks_[node];
-  return std::exchange(
-      disk,
-      {.node = disk.node, .members = disk.members, .zone = disk.zone, .serial = ++last_serial_});
+  return std::exchange(disk, {.node = disk.node,
+                              .members = disk.members,
+                              .zone = disk.zone,
+                              .serial = ++last_serial_,
+                              .shards = disk.shards,
+                              .recopy_after = disk.recopy_after});
 }
 
 bool ServerCluster::is_whole() {
@@ -109,14 +147,9 @@ bool ServerCluster::is_whole() {
       return false;
     }
     const auto& state = server(node).members().membership().record().state;
-    if (state != server(places.front()).members().membership().record().state) {
+    if (state != server(places.front()).members().membership().record().state ||
+        !follows_placement(server(node))) {
       return false;
-    }
-    for (std::uint32_t group = 0; group < state->placement.size(); ++group) {
-      const replica::Group* one = server(node).shards().driver().find_group(raft::GroupId(group));
-      if (one == nullptr || one->applied_configuration() != state->placement[group]) {
-        return false;
-      }
     }
   }
   return true;
@@ -140,7 +173,7 @@ std::optional<std::size_t> ServerCluster::leader(ShardId shard) const {
 }
 
 bool ServerCluster::agree() const {
-  for (std::uint16_t number = 0; number < kShards; ++number) {
+  for (std::uint16_t number = 0; number < disks_.front().shards; ++number) {
     const ShardId shard(number);
     const auto leading = leader(shard);
     if (!leading || kits_[*leading]->server().shards().leadership(shard)->attachment() ==
@@ -148,7 +181,7 @@ bool ServerCluster::agree() const {
       return false;
     }
     const raft::LogIndex last = kits_[*leading]->server().shards().core(shard).log().last().index;
-    for (const std::size_t node : all()) {
+    for (const std::size_t node : holders(group_of(shard))) {
       // A core reports a snapshot as applied while it still waits for the installation.
       if (!runs(node) || kits_[node]->server().shards().core(shard).log().applied() != last ||
           kits_[node]->server().shards().core(shard).log().durable() != last) {
@@ -217,7 +250,10 @@ void ServerCluster::turn(std::size_t node) {
   if (kit.server().members().membership().record().is_replaced() ||
       (ends_by_[node] && (kit.may_end() || now_ >= *ends_by_[node]))) {
     crash(node, 0);
-  } else if (!hangs_[node]) {
+  } else if (before_creation_ && !hangs_[node] && kit.creation() != nullptr) {
+    before_creation_(node);
+  }
+  if (runs(node) && !hangs_[node]) {
     kit.cycle();
   }
 }
@@ -251,11 +287,10 @@ std::string ServerCluster::compare_all() {
     bool is_saved = true;
     for (const std::size_t node : all()) {
       server(node).save_all();
-      for (std::uint16_t number = 0; number < kShards; ++number) {
-        const ShardId shard(number);
-        is_saved = is_saved && !server(node).shards().replica(shard).saving() &&
-                   server(node).shards().replica(shard).saved_index() ==
-                       server(node).shards().core(shard).log().applied();
+      for (const LocalShard& local : server(node).shards()) {
+        is_saved =
+            is_saved && !local.replica->saving() &&
+            local.replica->saved_index() == server(node).shards().core(local.id).log().applied();
       }
     }
     return is_saved && !network_.moves_snapshots() && agree();
@@ -263,20 +298,22 @@ std::string ServerCluster::compare_all() {
   if (!written) {
     return "the state is never written: " + problem_;
   }
-  for (std::uint16_t number = 0; number < kShards; ++number) {
+  for (std::uint16_t number = 0; number < disks_.front().shards; ++number) {
     const ShardId shard(number);
-    for (const std::size_t node : all()) {
+    const std::vector<std::size_t> places = holders(group_of(shard));
+    for (const std::size_t node : places) {
       const std::string where =
           "shard " + std::to_string(number) + " node " + std::to_string(node) + ": ";
       const std::string found =
-          difference(state_rows(disks_[all().front()], shard), state_rows(disks_[node], shard));
+          difference(state_rows(disks_[places.front()], shard), state_rows(disks_[node], shard));
       if (!found.empty()) {
         return where + found;
       }
       if (leftover_rows(disks_[node], shard) > 0) {
         return where + "has rows of another generation";
       }
-      if (routes_[node] != routes_of(node)) {
+      // The routes of outlines come in generations, which only real fronts follow.
+      if (!server(node).shards().identity().is_spread && routes_[node] != routes_of(node)) {
         return where + "fronts were told other routes";
       }
     }

@@ -1,4 +1,4 @@
-// Three or more nodes that have a replica of every shard, in one thread: the real shard servers,
+// Three or more nodes in one thread: the real shard servers,
 // and between them a network that loses, delays and damages as the test wants.
 #pragma once
 
@@ -25,6 +25,9 @@ class ServerCluster {
   // `places`, the functions that speak of all nodes mean the storage nodes that run.
   ServerCluster(std::uint64_t seed, const ServerLimits& limits, Hear hear, std::uint8_t serial = 0,
                 std::size_t places = kNodes);
+  // Each place gets a copy of `disk`, which is empty. There are at most kAddresses places.
+  ServerCluster(std::uint64_t seed, const ServerLimits& limits, Hear hear, const Disk& disk,
+                std::size_t places);
 
   // Every node takes what has arrived, has its turn, and writes; then time passes.
   void round();
@@ -54,6 +57,11 @@ class ServerCluster {
   // Makes the node's disk hang: writes neither complete nor fail.
   void hang_disk(std::size_t node, bool hangs) { hangs_[node] = hangs; }
   void set_faults(const NetworkFaults& faults) { network_.set_faults(faults); }
+  // The hook runs before a node writes a change of its record. It may crash that node.
+  void before_creation(std::function<void(std::size_t node)> hook) {
+    before_creation_ = std::move(hook);
+  }
+  [[nodiscard]] ServerNetwork& network() { return network_; }
 
   [[nodiscard]] Instant now() const { return now_; }
   [[nodiscard]] bool runs(std::size_t node) const { return kits_[node] != nullptr; }
@@ -83,6 +91,8 @@ class ServerCluster {
 
   // Returns the places whose nodes have to run and to agree.
   [[nodiscard]] std::vector<std::size_t> all() const;
+  // Returns those of them that should have a replica of the group.
+  [[nodiscard]] std::vector<std::size_t> holders(raft::GroupId group) const;
   void turn(std::size_t node);
   void hear(std::size_t node, const Answers::One& answer);
   void note_problem(std::size_t node, const std::string& what);
@@ -90,17 +100,24 @@ class ServerCluster {
   const ServerLimits limits_;
   const std::size_t places_;
   Hear hear_;
+  std::function<void(std::size_t node)> before_creation_;
   Instant now_{std::chrono::hours(1)};
-  std::array<Disk, kPlacesMax> disks_;
-  std::array<std::uint8_t, kPlacesMax> lives_{};
+  std::array<Disk, kAddresses> disks_;
+  std::array<std::uint8_t, kAddresses> lives_{};
   std::uint8_t last_serial_;
-  std::array<bool, kPlacesMax> hangs_{};
-  std::array<std::optional<Instant>, kPlacesMax> ends_by_{};  // Set for a node that stops.
-  std::array<std::unique_ptr<NodeKit>, kPlacesMax> kits_;     // Destroyed before the disks.
-  std::array<Routes, kPlacesMax> routes_;  // As each node's first front knows them.
+  std::array<bool, kAddresses> hangs_{};
+  std::array<std::optional<Instant>, kAddresses> ends_by_{};  // Set for a node that stops.
+  std::array<std::unique_ptr<NodeKit>, kAddresses> kits_;     // Destroyed before the disks.
+  std::array<Routes, kAddresses> routes_;  // As each node's first front knows them.
   ServerNetwork network_;
   std::string problem_;
 };
+
+// Returns whether the node has applied the placement in each group of which it should have a
+// replica, and runs no other group.
+[[nodiscard]] bool follows_placement(ShardServer& server);
+// Returns whether the node follows a spread placement in which no replica has to move.
+[[nodiscard]] bool rests_spread(ShardServer& server);
 
 // --- what a store holds --------------------------------------------------------------------------
 
@@ -114,5 +131,7 @@ using StateRows = std::map<std::string, std::string>;
 [[nodiscard]] bool stores_only_used_payloads(const ShardServer& server);
 // Counts the rows of generations other than the current one.
 [[nodiscard]] std::size_t leftover_rows(const Disk& disk, ShardId shard);
+// Returns whether the disk has any row or marker of the group.
+[[nodiscard]] bool has_remains(const Disk& disk, raft::GroupId group);
 
 }  // namespace godwit::shard_server

@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <bitset>
 #include <utility>
 
 #include "broker/records/peers/peer_batch_codec.h"
-#include "tests/testkit/node_kit.h"
 
 namespace godwit::shard_server {
 namespace {
@@ -42,26 +42,50 @@ std::optional<ServerNetwork::Link> ServerNetwork::link_now(std::size_t from, std
               server_at_(to)->shards().identity().process};
 }
 
+ServerNetwork::Footing ServerNetwork::footing_of(std::size_t node) const {
+  ShardServer* server = server_at_(node);
+  if (server == nullptr) {
+    return {};
+  }
+  const ServerIdentity& identity = server->shards().identity();
+  const auto& state = server->members().membership().record().state;
+  return {identity.process, identity.node,   state ? state->version : 0,
+          is_cut_off(node), sides_.at(node), cut_};
+}
+
+void ServerNetwork::review_link(std::size_t from, std::size_t to) {
+  ShardServer& server = *server_at_(from);
+  const std::optional<Link> link = link_now(from, to);
+  const std::optional<Link> former = std::exchange(links_.at(from).at(to), link);
+  if (former && link && former != link) {
+    server.unreachable(former->as);
+  }
+  if (link && former != link) {
+    server.members().connected({address_at(to), link->as, link->process.bytes});
+  } else if (former != link) {
+    server.members().disconnected(address_at(to), membership::Contact::kSilent);
+  }
+}
+
 void ServerNetwork::review_links() {
-  for (std::size_t from = 0; from < places_; ++from) {
+  std::bitset<kAddresses> changed;
+  for (std::size_t place = 0; place < places_; ++place) {
+    if (const Footing footing = footing_of(place); reviewed_.at(place) != footing) {
+      reviewed_.at(place) = footing;
+      changed.set(place);
+    }
+  }
+  for (std::size_t from = 0; changed.any() && from < places_; ++from) {
     if (!runs(from)) {
       continue;
     }
     last_ids_.at(from) = id_at(from);
-    ShardServer& server = *server_at_(from);
     if (!dialed_.at(from)) {
-      dialed_.at(from) = server.members().membership().addresses();
+      dialed_.at(from) = server_at_(from)->members().membership().addresses();
     }
     for (std::size_t to = 0; to < places_; ++to) {
-      const std::optional<Link> link = link_now(from, to);
-      const std::optional<Link> former = std::exchange(links_.at(from).at(to), link);
-      if (former && link && former != link) {
-        server.unreachable(former->as);
-      }
-      if (link && former != link) {
-        server.members().connected({address_at(to), link->as, link->process.bytes});
-      } else if (former != link) {
-        server.members().disconnected(address_at(to), membership::Contact::kSilent);
+      if (changed.test(from) || changed.test(to)) {
+        review_link(from, to);
       }
     }
   }
@@ -95,6 +119,8 @@ void ServerNetwork::ended(std::size_t node) {
   }
   links_.at(node) = {};
   dialed_.at(node).reset();
+  reviewed_.at(node).reset();
+  last_due_.at(node) = {};
   review_links();
 }
 
@@ -104,6 +130,7 @@ void ServerNetwork::take_from(std::size_t node, ToPeers to_peers, Instant now) {
   ShardServer& server = *server_at_(node);
   if (to_peers.acquaintances) {
     dialed_.at(node) = std::move(to_peers.acquaintances->addresses);
+    reviewed_.at(node).reset();
   }
   review_links();
   for (const ReportTo& report : to_peers.reports) {
@@ -113,12 +140,14 @@ void ServerNetwork::take_from(std::size_t node, ToPeers to_peers, Instant now) {
     if (is_edge(to) || is_edge(id_at(node))) {
       problem_ = "an edge node takes part in a Raft group";
     }
+    raft_partners_.at(node).insert(to);
     const auto place = reached(node, to);
     if (!place || one_of_hundred(faults_.frames_lost)) {
       server.unreachable(to);
       continue;
     }
-    const Instant due = arrival(now, faults_.delay_max + faults_.frames_delay_max);
+    const Instant due =
+        arrival(now + frame_delays_[*place], faults_.delay_max + faults_.frames_delay_max);
     frames_.push_back({node, *place, due, std::move(frame), id_at(node)});
   }
   for (BatchTo& peer_batch : to_peers.peer_batches) {
@@ -158,10 +187,8 @@ void ServerNetwork::send(std::size_t node, BatchTo peer_batch, Instant now) {
     server_at_(node)->unreachable(peer_batch.to);
     return;
   }
-  Instant due = arrival(now, faults_.delay_max + faults_.peer_batches_delay_max);
-  for (const auto& before : peer_batches_) {
-    due = before.from == node && before.to == to ? std::max(due, before.due) : due;
-  }
+  const Instant due = std::max(last_due_.at(to).at(node),
+                               arrival(now, faults_.delay_max + faults_.peer_batches_delay_max));
   Bytes bytes = records::encode(std::move(peer_batch.peer_batch), true);
   if (bytes.size() > kStreamBytesMax) {
     server_at_(node)->unreachable(peer_batch.to);
@@ -170,6 +197,7 @@ void ServerNetwork::send(std::size_t node, BatchTo peer_batch, Instant now) {
   if (faults_.peer_batches_changed > 0 && one_of_hundred(faults_.peer_batches_changed)) {
     change(bytes);
   }
+  last_due_.at(to).at(node) = due;
   peer_batches_.push_back({node, to, due, std::move(bytes), id_at(node)});
 }
 
@@ -202,7 +230,8 @@ void ServerNetwork::deliver_reports(Instant now) {
       reports_.push_back(std::move(one));
     } else if (!connected(one.from, one.to)) {
       continue;  // The report is sent again when the link is back.
-    } else if (auto report = membership::decode_report(one.content.bytes, shape_of(kNodes))) {
+    } else if (auto report = membership::decode_report(
+                   one.content.bytes, server_at_(one.to)->members().membership().self().shape)) {
       server_at_(one.to)->members().hear(address_at(one.from), one.content.process.bytes,
                                          *std::move(report));
     } else {
@@ -234,7 +263,8 @@ void ServerNetwork::deliver(Instant now) {
 }
 
 void ServerNetwork::receive(NodeId from, std::size_t to, ByteView bytes) {
-  auto peer_batch = records::decode_peer_batch(bytes, kShards);
+  auto peer_batch =
+      records::decode_peer_batch(bytes, server_at_(to)->shards().identity().shard_count);
   if (peer_batch) {
     server_at_(to)->receive(from, *std::move(peer_batch));
   } else if (has_changed_peer_batches_) {

@@ -4,20 +4,23 @@
 
 #include <array>
 #include <functional>
+#include <map>
 #include <optional>
 #include <random>
+#include <set>
 #include <string>
 #include <type_traits>
 #include <utility>
 #include <vector>
 
 #include "broker/shard_server/server/shard_server.h"
+#include "tests/testkit/node_kit.h"
 
 namespace godwit::shard_server {
 
 inline constexpr std::size_t kNodes = 3;
-// A cluster that grows has this many places, so that one node is too many.
-inline constexpr std::size_t kPlacesMax = membership::kNodesMax + 1;
+// A cluster that grows has this many places, so that one node is too many unless it spreads.
+inline constexpr std::size_t kPlacesMax = membership::kEverywhereNodesMax + 1;
 
 // The founders are counted from 1, their places from 0.
 [[nodiscard]] constexpr NodeId node_at(std::size_t place) { return NodeId(place + 1); }
@@ -63,6 +66,7 @@ class ServerNetwork {
     held_ = {one, other};
     held_streams_ = streams;
   }
+  void delay_frames_to(std::size_t node, Duration delay) { frame_delays_[node] = delay; }
   void mend() {
     cut_.reset();
     sides_ = {};
@@ -76,6 +80,10 @@ class ServerNetwork {
   // Delivers everything that has arrived by `now`.
   void deliver(Instant now);
   [[nodiscard]] bool moves_snapshots() const { return !transfers_.empty(); }
+  // Returns the nodes to which this one has sent Raft messages since the last call.
+  [[nodiscard]] std::set<NodeId> take_raft_partners(std::size_t node) {
+    return std::exchange(raft_partners_.at(node), {});
+  }
   // Empty: nothing is wrong.
   [[nodiscard]] const std::string& problem() const { return problem_; }
 
@@ -100,6 +108,16 @@ class ServerNetwork {
     records::LaneId process;
     friend bool operator==(const Link&, const Link&) = default;
   };
+  // The links of a place stay as they are while its Footing does, and it dials the same addresses.
+  struct Footing {
+    records::LaneId process;
+    NodeId id;
+    std::uint64_t version = 0;
+    bool is_cut_off = false;
+    bool side = false;
+    std::optional<std::pair<std::size_t, std::size_t>> cut;
+    friend bool operator==(const Footing&, const Footing&) = default;
+  };
   // A Transfer is a snapshot that is being sent.
   struct Transfer {
     std::size_t from;
@@ -121,6 +139,8 @@ class ServerNetwork {
   }
   [[nodiscard]] NodeId id_at(std::size_t node) const;
   [[nodiscard]] std::optional<Link> link_now(std::size_t from, std::size_t to) const;
+  [[nodiscard]] Footing footing_of(std::size_t node) const;
+  void review_link(std::size_t from, std::size_t to);
   // Tells each node which of its links have changed.
   void review_links();
   // Returns the place that `from` reaches under this id.
@@ -146,19 +166,24 @@ class ServerNetwork {
   const std::size_t places_;
   NetworkFaults faults_;
   bool has_changed_peer_batches_ = false;
-  std::array<bool, kPlacesMax> cut_off_{};
-  std::array<bool, kPlacesMax> sides_{};
-  std::array<bool, kPlacesMax> frozen_{};
+  std::array<bool, kAddresses> cut_off_{};
+  std::array<bool, kAddresses> sides_{};
+  std::array<bool, kAddresses> frozen_{};
   std::optional<std::pair<std::size_t, std::size_t>> cut_;
   std::optional<std::pair<std::size_t, std::size_t>> held_;
   Streams held_streams_ = Streams::kBoth;
+  std::map<std::size_t, Duration> frame_delays_;  // By receiver.
   std::vector<Sent<replica::Frame>> frames_;
   std::vector<Sent<Bytes>> peer_batches_;
   std::vector<Sent<SentReport>> reports_;
-  std::array<std::array<std::optional<Link>, kPlacesMax>, kPlacesMax> links_;
+  std::array<std::array<std::optional<Link>, kAddresses>, kAddresses> links_;
   // The addresses that each node dials; empty until it has said so.
-  std::array<std::optional<std::vector<membership::Address>>, kPlacesMax> dialed_;
-  std::array<NodeId, kPlacesMax> last_ids_{};  // The id of the last process at each place.
+  std::array<std::optional<std::vector<membership::Address>>, kAddresses> dialed_;
+  std::array<NodeId, kAddresses> last_ids_{};  // The id of the last process at each place.
+  std::array<std::optional<Footing>, kAddresses> reviewed_;
+  // The last peer batch to a place, from each other place, arrives at this time.
+  std::array<std::array<Instant, kAddresses>, kAddresses> last_due_{};
+  std::array<std::set<NodeId>, kAddresses> raft_partners_;
   std::vector<Transfer> transfers_;
   std::string problem_;
 };

@@ -67,6 +67,21 @@ std::string difference(const StateRows& one, const StateRows& other) {
   return {};
 }
 
+bool has_remains(const Disk& disk, raft::GroupId group) {
+  const auto has_rows = [&](storage::Table table, const storage::KeyRange& range) {
+    return disk.store.scan(table, range)->next().value().has_value();
+  };
+  bool found = has_rows(storage::Table::kLog, replica::log_range(group, raft::LogIndex(0)));
+  for (const storage::Table table : replica::kStateTables) {
+    found = found || has_rows(table, all_generations(group));
+  }
+  for (const Bytes& key :
+       {replica::replica_key(group), replica::hard_state_key(group), replica::state_key(group)}) {
+    found = found || has_rows(storage::Table::kNode, storage::with_prefix(key));
+  }
+  return found || !disk.markers.read(group.value()).value_or(Bytes()).empty();
+}
+
 std::size_t leftover_rows(const Disk& disk, ShardId shard) {
   const Bytes current = prefix_of(group_of(shard), state_of(disk, shard).generation);
   const storage::KeyRange ours = storage::with_prefix(current);

@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "tests/testkit/server_cluster.h"
 #include "tests/testkit/world_shards.h"
 
 namespace godwit::cluster_sim {
@@ -14,10 +15,17 @@ constexpr Duration kStopMax = std::chrono::seconds(10);
 constexpr Duration kGatheringMax = std::chrono::minutes(1);
 constexpr Duration kGathered = std::chrono::seconds(4);
 
+bool is_of_former_member(const shard_server::Disk& disk) {
+  const auto record =
+      shard_server::read_record(disk.store, shard_server::shape_of(membership::kSeeds)).value();
+  return !disk.is_edge && record && record->is_replaced();
+}
+
 }  // namespace
 
 Brokers::Brokers(std::uint64_t seed, const Layout& layout)
     : layout_(layout),
+      chance_(sim::mix(seed)),
       network_(
           seed, [this](std::size_t place) { return runs(place) ? &server(place) : nullptr; },
           layout.places()) {
@@ -42,10 +50,44 @@ bool Brokers::are_ready(std::size_t places) const {
   return true;
 }
 
+bool Brokers::rests(std::size_t place) const {
+  if (!listens(place) || !layout_.is_spread || place >= layout_.storage_nodes) {
+    return listens(place);
+  }
+  const auto& state = server(place).members().membership().record().state;
+  return state && (!state->is_spread() ||
+                   (state->ring.size() == layout_.storage_nodes && rests_spread(server(place))));
+}
+
+void Brokers::operate() {
+  if (!layout_.is_spread || now_ < next_operation_) {
+    return;
+  }
+  next_operation_ = now_ + std::chrono::milliseconds(chance_.below(10'000));
+  const std::size_t place = chance_.below(layout_.storage_nodes);
+  if (!moves(place) || !server(place).members().takes_part()) {
+    return;
+  }
+  shard_server::MembershipDriver& members = server(place).members();
+  const membership::State& state = *members.membership().record().state;
+  // Two seeds stay, so that the cluster is never founded a second time.
+  const std::size_t leaving = chance_.between(2, layout_.storage_nodes - 1);
+  if (!state.is_spread()) {
+    members.ask_for_spread();
+    next_operation_ = now_ + std::chrono::seconds(1);
+  } else if (const membership::Node* member = state.find(shard_server::address_at(leaving))) {
+    members.ask_for({member->id});
+  }
+}
+
 // --- processes -----------------------------------------------------------------------------------
 
 void Brokers::start(std::size_t place, testkit::WorldOptions options) {
   Broker& broker = all_.at(place);
+  if (std::exchange(broker.has_retired, false) || is_of_former_member(broker.disk)) {
+    lose_disk(place);
+  }
+  broker.disk.recopy_after = layout_.recopy_after;
   const testkit::WorldProcess process{broker.disk, ++broker.lives, now_, layout_.limits};
   options.policy = broker.policy;
   options.process = &process;
@@ -60,8 +102,11 @@ void Brokers::stop(std::size_t place) {
 }
 
 bool Brokers::exits(std::size_t place) {
-  if (!moves(place) || !disk(place).is_edge) {
+  if (!moves(place) || (!disk(place).is_edge && !layout_.is_spread)) {
     return false;
+  }
+  if (server(place).members().has_retired() && !std::exchange(all_.at(place).has_retired, true)) {
+    stop(place);
   }
   const std::optional<Instant>& ends_by = all_.at(place).ends_by;
   if (server(place).members().membership().record().is_replaced() ||

@@ -38,12 +38,17 @@ class Brokers {
   void round();
   // Runs rounds until all nodes have been ready at the layout's level for some seconds.
   void gather();
+  // In a spread layout, asks for three copies, and then now and again for the removal of a node.
+  // That node joins anew with an empty disk.
+  void operate();
 
   [[nodiscard]] Instant now() const { return now_; }
   [[nodiscard]] bool runs(std::size_t place) const { return all_.at(place).node != nullptr; }
   [[nodiscard]] bool listens(std::size_t place) const {
     return runs(place) && !all_.at(place).ends_by;
   }
+  // Returns whether the node listens, and knows of no move or removal.
+  [[nodiscard]] bool rests(std::size_t place) const;
   // Returns whether the nodes at the first places all run and are ready.
   [[nodiscard]] bool are_ready(std::size_t places) const;
   [[nodiscard]] testkit::FrontWorld& node(std::size_t place) const { return *all_.at(place).node; }
@@ -62,6 +67,7 @@ class Brokers {
     std::shared_ptr<const access::Policy> policy;  // Null: all is allowed.
     std::unique_ptr<testkit::FrontWorld> node;
     std::optional<Instant> ends_by;  // Set while it stops.
+    bool has_retired = false;
   };
 
   [[nodiscard]] bool moves(std::size_t place) const {
@@ -71,8 +77,10 @@ class Brokers {
   void note(const std::string& problem) { problem_ = problem_.empty() ? problem : problem_; }
 
   const Layout& layout_;
+  sim::Chance chance_;
   Instant now_ = kBegin;
-  std::array<Broker, shard_server::kPlacesMax> all_;
+  Instant next_operation_ = kBegin;
+  std::array<Broker, shard_server::kAddresses> all_;
   shard_server::ServerNetwork network_;
   GossipWatch gossip_;
   std::map<NodeId, records::LaneId> edge_processes_;

@@ -31,7 +31,7 @@ class GossipWatch {
   }
 
  private:
-  std::array<std::map<NodeId, std::uint64_t>, shard_server::kPlacesMax> versions_;
+  std::array<std::map<NodeId, std::uint64_t>, shard_server::kAddresses> versions_;
 };
 
 }  // namespace godwit::cluster_sim

@@ -15,10 +15,12 @@ struct Layout {
   std::size_t edges = 0;  // They have the last places.
   std::uint32_t level = membership::kScaleLevel;
   shard_server::ServerLimits limits;
+  bool is_spread = false;
+  Duration recopy_after = std::chrono::minutes(10);
 
   [[nodiscard]] std::size_t places() const { return storage_nodes + edges; }
   [[nodiscard]] bool has_only_founders() const { return places() == shard_server::kNodes; }
-  [[nodiscard]] bool has_five() const { return storage_nodes == membership::kNodesMax; }
+  [[nodiscard]] bool loses_shards() const { return storage_nodes > shard_server::kNodes; }
 };
 
 inline Layout layout_of(std::uint64_t seed) {
@@ -27,12 +29,17 @@ inline Layout layout_of(std::uint64_t seed) {
   if (const std::uint64_t kind = seed % 13; kind == 2 || kind == 9) {
     layout.edges = 1 + chance.below(2);
   } else if (kind == 10) {
-    layout.storage_nodes = membership::kNodesMax;
+    layout.storage_nodes = membership::kEverywhereNodesMax;
     layout.edges = chance.below(2);
+  } else if (kind == 5 || kind == 11) {
+    layout.is_spread = true;
+    layout.storage_nodes = 4 + chance.below(kind == 5 ? 1 : 4);
+    layout.edges = chance.one_in(4) ? 1 : 0;
+    layout.recopy_after = std::chrono::seconds(4 + chance.below(8));
   } else {
     layout.level = shard_server::level_of_seed(seed);
   }
-  if (layout.edges > 0 && chance.one_in(2)) {
+  if ((layout.edges > 0 || layout.is_spread) && chance.one_in(2)) {
     layout.limits.outline_history_bytes_max = 1 + chance.below(1'000);
     layout.limits.outline_piece_bytes = 1 + chance.below(200);
   }

@@ -37,8 +37,8 @@ class World {
         layout_(layout_of(seed)),
         brokers_(seed, layout_) {
     for (std::uint64_t number = 0; number < kClients; ++number) {
-      clients_.emplace_back(draw_plan(chance_, number, lacks_places_, layout_.has_five()), ledger_,
-                            trace_);
+      clients_.emplace_back(draw_plan(chance_, number, lacks_places_, layout_.loses_shards()),
+                            ledger_, trace_);
       at_.push_back(0);
     }
     faults_ = {.frames_lost = chance_.one_in(2) ? below(10) : 0,
@@ -63,6 +63,7 @@ class World {
     }
     network_.set_faults(faults_);
     for (std::uint64_t step = 0; step < kSteps * pace() && is_well(); ++step) {
+      brokers_.operate();
       this->step();
       ++outcome_.steps;
     }
@@ -122,8 +123,8 @@ class World {
       client.nodes_part();
     }
     away_ = below(places_);
-    if (layout_.has_five() && !chance_.one_in(4)) {
-      return lose_some_of_five();
+    if (layout_.loses_shards() && !chance_.one_in(layout_.is_spread ? 2 : 4)) {
+      return lose_one_or_two();
     }
     if (layout_.edges > 0 && chance_.one_in(2)) {
       return trouble_edge();
@@ -161,7 +162,7 @@ class World {
   }
 
   // Some shards lose their majority. A single node instead misses routes, before the next fault.
-  void lose_some_of_five() {
+  void lose_one_or_two() {
     const std::size_t other = below(layout_.storage_nodes);
     lasts_until_ = now() + std::chrono::seconds(10 + below(5));
     if (other != *away_ && chance_.one_in(2)) {
@@ -446,7 +447,7 @@ class World {
       }
       for (std::size_t place = 0; place < places_; ++place) {
         restart_if_it_exits(place);
-        is_busy = is_busy || !brokers_.listens(place);
+        is_busy = is_busy || !brokers_.rests(place);
       }
       brokers_.round();
       quiet = is_busy ? 0 : quiet + 1;

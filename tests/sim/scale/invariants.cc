@@ -44,7 +44,7 @@ std::string Invariants::look(shard_server::ServerCluster& cluster) {
 
 std::string Invariants::look_at_new(const membership::State& state) {
   const auto added = states_.emplace(state.version, state).first;
-  if (state.nodes.size() > membership::kNodesMax) {
+  if (state.nodes.size() > membership::kEverywhereNodesMax) {
     return "the cluster has a sixth node";
   }
   if (!may_be_few_ && std::ranges::count(state.nodes, false, &membership::Node::is_retiring) < 3) {

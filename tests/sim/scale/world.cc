@@ -36,9 +36,13 @@ class World {
       : random_(seed),
         readable_(readable),
         has_faults_(seed % 2 == 0),
+        may_spread_(seed % 5 < 2),
         cluster_(
             seed, shard_server::limits_of_seed(seed),
-            [this](const records::Answer& answer) { traffic_.hear(answer); }, 1, kPlacesMax) {
+            [this](const records::Answer& answer) { traffic_.hear(answer); },
+            Disk{.serial = 1,
+                 .known_level = may_spread_ ? membership::kScaleLevel : membership::kChangesLevel},
+            kPlacesMax) {
     const bool has_zones = one_in(3);
     for (std::size_t place = 0; place < kPlacesMax && has_zones; ++place) {
       cluster_.disk(place).zone = std::string(1, static_cast<char>('x' + below(3)));
@@ -220,9 +224,10 @@ class World {
     is_planned_ = true;
     if (places.size() == 1 && one_in(2)) {
       run_alone(places.front());
-    } else if (places.size() == 1 || (places.size() < membership::kNodesMax && one_in(2))) {
+    } else if (places.size() == 1 ||
+               (places.size() < membership::kEverywhereNodesMax && one_in(2))) {
       start_empty(any_of(free));
-    } else if (places.size() == membership::kNodesMax && one_in(4)) {
+    } else if (places.size() == membership::kEverywhereNodesMax && !may_spread_ && one_in(4)) {
       try_sixth(free.front());
     } else if (places.size() > membership::kVoters && !one_in(3)) {
       one_in(3) ? lose_for_long(any_of(places)) : stop_some(places);
@@ -337,7 +342,7 @@ class World {
                          .delay_max = ServerCluster::kRound * static_cast<int>(below(4))});
     for (std::size_t left = 40 + below(200); left > 0 && is_well(); --left) {
       if (one_in(20)) {
-        act(below(kPlacesMax));
+        act(below(may_spread_ ? membership::kEverywhereNodesMax : kPlacesMax));
       } else if (one_in(60)) {
         disturb(below(kPlacesMax));
       }
@@ -388,6 +393,7 @@ class World {
   std::mt19937_64 random_;
   const bool readable_;
   const bool has_faults_;
+  const bool may_spread_;  // At kScaleLevel a sixth node would spread the cluster, so none starts.
   shard_server::ClusterTraffic traffic_;
   ServerCluster cluster_;
   Invariants invariants_;
