@@ -1,7 +1,7 @@
 add_room(cli
   SOURCES command_line.cc
           backup/backup.cc backup/backup_flags.cc backup/offline_store.cc backup/recover.cc
-          backup/recover_flags.cc backup/restore.cc
+          backup/recover_flags.cc backup/restore.cc backup/stopped_nodes.cc
           bench/bench.cc bench/flags.cc bench/fleet.cc bench/ledger.cc bench/report.cc
           common/ask_password.cc common/running_node.cc common/source_flags.cc common/subcommand.cc
           common/table_text.cc
@@ -19,7 +19,7 @@ add_room(cli
           serve/flags.cc
           users/flags.cc users/passwd.cc users/token.cc
   HEADERS command_line.h
-          backup/backup.h backup/offline_store.h backup/recover.h
+          backup/backup.h backup/offline_store.h backup/recover.h backup/stopped_nodes.h
           bench/bench.h bench/fleet.h bench/latencies.h bench/ledger.h bench/report.h
           common/ask_password.h common/flags.h common/running_node.h common/source_flags.h
           common/subcommand.h common/table_text.h

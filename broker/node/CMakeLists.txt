@@ -3,7 +3,7 @@ add_room(node
           admin/administration.cc admin/current_logins.cc admin/live_access.cc admin/node_host.cc
           process/listen_problem.cc process/log_output.cc process/log_sink.cc
           process/service_manager.cc
-          shards/backup_job.cc shards/client_drain.cc
+          shards/backup_exchange.cc shards/backup_job.cc shards/client_drain.cc
           shards/cluster_steering.cc shards/cluster_view.cc
           shards/feature_level.cc shards/leader_watch.cc shards/membership_log.cc
           shards/node_peers.cc shards/node_shards.cc shards/old_copy_watch.cc shards/shard_ports.cc
@@ -16,7 +16,7 @@ add_room(node
           admin/login_gate.h admin/node_host.h
           process/control_socket.h process/listen_problem.h process/log_output.h process/log_sink.h
           process/service_manager.h process/stop_request.h
-          shards/backup_job.h shards/client_drain.h
+          shards/backup_exchange.h shards/backup_job.h shards/client_drain.h
           shards/cluster_steering.h shards/cluster_view.h shards/leader_watch.h
           shards/membership_log.h shards/node_peers.h shards/node_shards.h shards/old_copy_watch.h
           status/operations.h status/span_export.h

@@ -11,7 +11,7 @@ namespace godwit::node {
 void Node::start() {
   started_ = true;
   // Each part starts before the parts that send requests to it.
-  administration_->start(sheets());
+  administration_->start(sheets(), backups_ != nullptr ? &backups_->exchange() : nullptr);
   pool_.start();
   spans_.start();
   shards_->start();
@@ -49,6 +49,9 @@ void Node::stop() {
     drain_edge();
   }
   administration_->stop();  // Its requests need all other threads.
+  if (backups_ != nullptr) {
+    backups_->exchange().stop();
+  }
   // 2. All fronts stop at once: they publish wills, send clients away, and write pending output.
   const std::string successor = shards_->cluster().successor();
   for (const std::unique_ptr<IoShare>& share : shares_) {

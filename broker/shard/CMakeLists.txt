@@ -2,13 +2,14 @@ add_room(shard
   SOURCES shard.cc commands/attachments.cc commands/groups.cc commands/members.cc commands/messages.cc
           commands/retained.cc commands/sessions.cc
           delivery/group_delivery.cc delivery/session_delivery.cc
-          maintenance/change_mode.cc maintenance/directory.cc
+          maintenance/change_mode.cc maintenance/directory.cc maintenance/split.cc
           state/bodies.cc state/lanes.cc state/members.cc state/outboxes.cc state/queue.cc
           state/retained_reads.cc state/retained_sweep.cc state/session_rows.cc state/sessions.cc
           state/wills.cc
           store/payload_rows.cc store/payload_uses.cc store/state_reader.cc store/state_writer.cc
   HEADERS effects.h mutant.h shard.h
           delivery/session_delivery.h maintenance/change_mode.h maintenance/directory.h
+          maintenance/split.h
           state/bodies.h state/durable_session.h state/lanes.h state/members.h state/outboxes.h
           state/queue.h state/retained_reads.h state/retained_sweep.h state/sessions.h state/wills.h
           store/payload_rows.h store/payload_uses.h store/state_reader.h store/state_writer.h

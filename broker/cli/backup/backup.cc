@@ -17,17 +17,13 @@
 #include "base/encoding/percent.h"
 #include "base/os/clocks.h"
 #include "base/os/exit_code.h"
-#include "broker/access/crypto/kernel_random.h"
+#include "base/os/file.h"
 #include "broker/admin/api/route.h"
-#include "broker/cli/backup/offline_store.h"
+#include "broker/cli/backup/stopped_nodes.h"
 #include "broker/cli/common/running_node.h"
 #include "broker/cli/common/table_text.h"
 #include "broker/config/print/report.h"
-#include "broker/node/store/backup_files.h"
-#include "broker/node/store/stored_shards.h"
 #include "broker/shard_server/backup/backup_check.h"
-#include "broker/shard_server/backup/backup_source.h"
-#include "broker/shard_server/members/stored_member.h"
 
 namespace godwit::cli {
 
@@ -162,81 +158,6 @@ Result<void> fetch_backup(const RunningNode& node, BackupOutput& output) {
   return fetched;
 }
 
-// An Examined store is known to be whole, or its loss is accepted.
-struct Examined {
-  shard_server::BackupHeader header;
-  std::vector<std::optional<raft::LogIndex>> ends;  // Each log is usable so far, if at all.
-};
-
-Result<Examined> examine(OfflineStore& store, bool accept_loss) {
-  const auto count = node::read_shard_count(store.rows(), store.markers());
-  if (!count || !*count) {
-    return fail(Error{count ? "the store is empty" : count.error().text});
-  }
-  Examined found{{store.identity().cluster.bytes, **count, shard_server::has_record(store.rows()),
-                  os::SystemWallClock().milliseconds_since_1970(), store.time()},
-                 {}};
-  bool lacks = store.opened().rows.recovery.dropped;
-  for (const node::StoredShard& one : node::read_shards(store.rows(), store.markers(), **count)) {
-    if (!one.missing.empty()) {
-      lacks = true;
-      fmt::print(stderr, "Shard {}: {}.\n", one.shard.value(), one.missing);
-    }
-    found.ends.emplace_back();
-    if (one.recovery) {
-      found.ends.back() = replica::end_of(one.recovery->recovered).index;
-      // A node of version 0.1.0 has no record.
-      found.header.is_clustered |= one.recovery->state.applied.configuration.members().size() > 1;
-    }
-  }
-  if (!accept_loss && (lacks || found.header.is_clustered)) {
-    return fail(Error{fmt::format(
-        "{}, so it may lack something that was acknowledged. Say --accept-loss to go on with what "
-        "it has.",
-        lacks ? "the store is damaged"
-              : "this node of a cluster may have been behind the others")});
-  }
-  return found;
-}
-
-Result<void> write_backup(OfflineStore& store, const Examined& found,
-                          const shard_server::AccessFiles& files, BackupOutput& output) {
-  shard_server::BackupSource source(store.rows(), found.header, crypto::make_hash_key());
-  for (const std::optional<raft::LogIndex>& end : found.ends) {
-    if (!end) {
-      source.skip_shard();
-    } else if (auto read = source.read_shard(*end); !read) {
-      return read;
-    }
-  }
-  if (const std::uint64_t lost = source.make_consistent(); lost > 0) {
-    fmt::print(stderr, "{} messages that were on their way between shards are lost.\n", lost);
-  }
-  Result<std::optional<Bytes>> record = source.begin(files);
-  for (; record && *record; record = source.next()) {
-    if (auto written = output.write(**record); !written) {
-      return written;
-    }
-  }
-  return record ? Result<void>() : fail(record.error());
-}
-
-Result<void> read_stopped_node(const config::Config& config, bool accept_loss,
-                               BackupOutput& output) {
-  const auto files = node::read_access_files(config.access);
-  if (!files) {
-    return fail(files.error());
-  }
-  OfflineStore store("The backup is not whole.");
-  Result<void> opened = store.find(config.storage.directory);
-  opened = opened ? store.open({.accept_damaged_log = accept_loss}) : opened;
-  if (!opened) {
-    return opened;
-  }
-  const auto found = examine(store, accept_loss);
-  return found ? write_backup(store, *found, *files, output) : fail(found.error());
-}
-
 }  // namespace
 
 int run_command(const BackupCommand& command) {
@@ -272,7 +193,8 @@ int run_command(const BackupCommand& command) {
   // A closed pipe and a limit on the size of files become errors of a write.
   static_cast<void>(std::signal(SIGPIPE, SIG_IGN));
   static_cast<void>(std::signal(SIGXFSZ, SIG_IGN));
-  Result<void> done = command.is_stopped ? read_stopped_node(*config, command.accept_loss, output)
+  const auto write = [&](ByteView bytes) { return output.write(bytes); };
+  Result<void> done = command.is_stopped ? back_up_stopped_nodes(command, *config, write)
                                          : fetch_backup(*node, output);
   done = done ? output.finish() : done;
   return done ? os::kExitOk : complain(done.error().text);

@@ -3,7 +3,9 @@
 // return the exit code.
 #pragma once
 
+#include <cstdint>
 #include <string>
+#include <vector>
 
 #include "broker/cli/common/subcommand.h"
 
@@ -16,6 +18,8 @@ struct BackupCommand {
   std::string file;         // "-" stands for standard output.
   bool is_stopped = false;  // The command reads the store itself.
   bool accept_loss = false;
+  std::vector<std::string> others;  // These are the directories of further stopped nodes.
+  bool accept_empty_shards = false;
 };
 
 struct VerifyBackupCommand {
@@ -25,7 +29,8 @@ struct VerifyBackupCommand {
 struct RestoreCommand {
   std::string file;  // "-" stands for standard input.
   std::string directory;
-  std::string access_files;  // The folder for users and rules. Empty: they are not written.
+  std::string access_files;       // The folder for users and rules. Empty: they are not written.
+  std::uint16_t shard_count = 0;  // 0 stands for the number in the backup.
 };
 
 [[nodiscard]] int run_command(const BackupCommand& command);

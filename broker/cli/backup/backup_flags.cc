@@ -21,6 +21,7 @@ constexpr const char* kRestoreFooter =
     "a cluster with empty nodes."
     "\n\nExit codes: 0 done, 1 the backup is damaged or cannot be read, 2 the command line is "
     "wrong or the directory is not empty, 3 the disk failed.";
+constexpr int kRestoredShardsMax = 1'000;  // This is the limit of storage.shards.
 
 class BackupSubcommand final : public Subcommand {
  public:
@@ -40,6 +41,14 @@ class BackupSubcommand final : public Subcommand {
                                ->excludes("--http");
     app_.add_flag("--accept-loss", command_.accept_loss,
                   "Go on although that directory may lack something that was acknowledged")
+        ->needs(stopped);
+    app_.add_option("--with", command_.others,
+                    "The directory of another stopped node of the cluster; may be repeated")
+        ->type_name("FOLDER")
+        ->allow_extra_args(false)
+        ->needs(stopped);
+    app_.add_flag("--accept-empty-shards", command_.accept_empty_shards,
+                  "Go on although none of these directories has a copy of some shards")
         ->needs(stopped);
   }
 
@@ -76,6 +85,10 @@ class RestoreSubcommand final : public PlainSubcommand<RestoreCommand> {
     app_.add_option("--access-files", command_.access_files,
                     "Write the files `passwords` and `rules` into this folder")
         ->type_name("FOLDER");
+    app_.add_option("--shards", command_.shard_count,
+                    "Divide the data into so many shards, a multiple of those in the backup")
+        ->type_name("NUMBER")
+        ->check(CLI::Range(1, kRestoredShardsMax));
   }
 };
 

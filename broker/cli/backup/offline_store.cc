@@ -8,6 +8,8 @@
 #include "base/os/exit_code.h"
 #include "base/os/user_file.h"
 #include "broker/node/store/node_time.h"
+#include "broker/shard_server/common/settings.h"
+#include "broker/shard_server/members/stored_member.h"
 
 namespace godwit::cli {
 
@@ -57,6 +59,19 @@ std::uint64_t OfflineStore::time() const {
 void OfflineStore::end(std::string_view what) {
   fmt::print(stderr, "godwit: the disk failed: {}\n{}\n", what, advice_);
   std::_Exit(os::kExitDisk);
+}
+
+StoredPlacement::StoredPlacement(const storage::Reader& rows, std::uint16_t shard_count) {
+  // The addresses of the seeds do not matter here.
+  if (const auto record = shard_server::read_record(rows, {{"1", "2", "3"}, shard_count + 1U})) {
+    record_ = record->value_or(membership::Record());
+  } else {
+    is_unreadable_ = true;
+  }
+}
+
+bool StoredPlacement::is_elsewhere(ShardId shard) const {
+  return shard_server::is_elsewhere(record_, shard_server::group_of(shard));
 }
 
 }  // namespace godwit::cli

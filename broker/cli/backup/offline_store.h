@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "cluster/membership/report.h"
 #include "storage/rocksdb/node_directory.h"
 
 namespace godwit::cli {
@@ -41,6 +42,26 @@ class OfflineStore final : private storage::rocks::Fatal {
   std::string path_;
   std::optional<storage::rocks::NodeDirectory> directory_;
   std::optional<storage::rocks::OpenedStore> opened_;
+};
+
+// A StoredPlacement says which shards belong into a store, by its membership record.
+class StoredPlacement {
+ public:
+  StoredPlacement(const storage::Reader& rows, std::uint16_t shard_count);
+
+  // Returns true too if the record cannot be read.
+  [[nodiscard]] bool may_be_spread() const { return is_unreadable_ || is_spread(); }
+  [[nodiscard]] bool is_elsewhere(ShardId shard) const;
+  // Returns nothing unless the store belongs to a member of a cluster.
+  [[nodiscard]] std::optional<membership::Foundation> foundation() const {
+    return record_.state ? std::optional(record_.state->foundation) : std::nullopt;
+  }
+
+ private:
+  [[nodiscard]] bool is_spread() const { return record_.state && record_.state->is_spread(); }
+
+  membership::Record record_;
+  bool is_unreadable_ = false;
 };
 
 }  // namespace godwit::cli

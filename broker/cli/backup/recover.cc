@@ -13,6 +13,7 @@
 #include "broker/config/print/report.h"
 #include "broker/node/store/peer_disks.h"
 #include "broker/node/store/stored_shards.h"
+#include "broker/shard_server/backup/backup_gatherer.h"
 #include "broker/shard_server/common/settings.h"
 
 namespace godwit::cli {
@@ -55,13 +56,31 @@ class Recovery {
                  ? nothing_left(count.error().text)
                  : refuse_recovery(count.error().text);
     }
-    const std::vector<node::StoredShard> shards =
-        node::read_shards(rows(), markers(), count->value_or(0));
+    const StoredPlacement placement(rows(), count->value_or(0));
+    if (command_.accept_loss && placement.may_be_spread()) {
+      return fail(Problems{others_count_on_it(command_.directory)});
+    }
+    std::vector<node::StoredShard> shards;
+    std::vector<ShardId> elsewhere;
+    for (node::StoredShard& one : node::read_shards(rows(), markers(), count->value_or(0))) {
+      if (placement.is_elsewhere(one.shard)) {
+        elsewhere.push_back(one.shard);
+      } else {
+        shards.push_back(std::move(one));
+      }
+    }
     tell_of_shards(shards);
+    if (!elsewhere.empty()) {
+      say_(
+          fmt::format("Only other nodes have {}. `godwit backup --stopped` needs their "
+                      "directories too, each after --with.",
+                      shard_server::list_of_shards(elsewhere)));
+    }
     const auto lacking = std::ranges::count_if(
         shards, [](const node::StoredShard& shard) { return !shard.missing.empty(); });
     if (lacking == 0 && !dropped()) {
-      say_("Nothing is missing; the node starts.");
+      say_(elsewhere.empty() ? "Nothing is missing; the node starts."
+                             : "Nothing is missing of its own shards; the node starts.");
       return RecoverOutcome{.starts = true};
     }
     if (!command_.accept_loss) {

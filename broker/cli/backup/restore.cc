@@ -20,6 +20,7 @@
 #include "broker/node/store/node_time.h"
 #include "broker/node/store/stored_shards.h"
 #include "broker/shard_server/backup/backup_intake.h"
+#include "broker/shard_server/backup/more_shards.h"
 
 namespace godwit::cli {
 
@@ -97,7 +98,7 @@ Result<void> check_access_folder(const std::string& folder) {
 
 // Returns the files of the backup.
 Result<shard_server::AccessFiles> fill(OfflineStore& store, const BackupHeader& header,
-                                       BackupInput& input) {
+                                       std::uint16_t shard_count, BackupInput& input) {
   if (auto opened = store.open(); !opened) {
     return fail(std::move(opened.error()));
   }
@@ -124,9 +125,17 @@ Result<shard_server::AccessFiles> fill(OfflineStore& store, const BackupHeader& 
       !whole) {
     return fail(input.about_it(whole.error()));
   }
+  if (shard_count != header.shard_count) {
+    fmt::print(stderr, "Dividing {} shards into {}.\n", header.shard_count, shard_count);
+    const auto divided = shard_server::multiply_shards(store.rows(), store.markers(), header,
+                                                       shard_count, crypto::make_hash_key());
+    if (!divided) {
+      return fail(input.about_it(divided.error()));
+    }
+  }
   // No node starts without this row, so none starts with a store that is half restored.
   storage::Batch last;
-  node::put_shard_count(header.shard_count, last);
+  node::put_shard_count(shard_count, last);
   store.rows().write(last, storage::Sync::kYes);
   store.opened().keep_synced_end(storage::Sync::kYes);
   return intake.files();
@@ -200,11 +209,18 @@ int run_command(const RestoreCommand& command) {
   if (!header) {
     return complain(header.error().text);
   }
+  const std::uint16_t count = command.shard_count != 0 ? command.shard_count : header->shard_count;
+  if (count % header->shard_count != 0) {
+    return config::report({Error{fmt::format(
+        "--shards {0}: the backup has {1} shards, and a restore can only divide each into equal "
+        "parts. Name a multiple of {1}",
+        count, header->shard_count)}});
+  }
   OfflineStore store("Empty the directory before the next attempt.");
   if (auto created = store.create(command.directory, identity_for(*header)); !created) {
     return config::report({std::move(created.error())});
   }
-  const auto files = fill(store, *header, input);
+  const auto files = fill(store, *header, count, input);
   if (!files) {
     const Result<void> emptied = store.destroy();
     return complain(files.error().text + "\n" +
@@ -213,7 +229,7 @@ int run_command(const RestoreCommand& command) {
   fmt::print(
       "{} has the backup of {}. Its node needs storage.shards = {}. For a cluster, "
       "cluster.id is in the line \"cluster\" of the file FORMAT there.\n",
-      command.directory, made_at(*header), header->shard_count);
+      command.directory, made_at(*header), count);
   const auto written = write_access_files(*files, command.access_files);
   return written ? os::kExitOk : complain(written.error().text);
 }

@@ -11,12 +11,17 @@ Administration::Administration(const NodeHost::Needs& needs, const access::Sha25
       api_({agent_, sha256, metrics, Log(needs.log.of(LogRoom::kAdmin)),
             Log(needs.log.of(LogRoom::kAudit))}) {}
 
-void Administration::start(std::span<const MetricSheet* const> sheets) {
+void Administration::start(std::span<const MetricSheet* const> sheets, BackupExchange* backups) {
   host_.read_metrics_from(sheets);
   if (peers_ != nullptr) {
-    peers_->calls().set_handler([this](std::string question, const admin::Host::Reply& reply) {
-      agent_.take(std::move(question), reply);
-    });
+    peers_->calls().set_handler(
+        [this, backups](std::string question, const admin::Host::Reply& reply) {
+          if (backups != nullptr && shard_server::is_backup_question(question)) {
+            backups->take(std::move(question), reply);
+          } else {
+            agent_.take(std::move(question), reply);
+          }
+        });
   }
 }
 

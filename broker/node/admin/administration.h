@@ -8,6 +8,7 @@
 #include "broker/config/config.h"
 #include "broker/net/server/http_server.h"
 #include "broker/node/admin/node_host.h"
+#include "broker/node/shards/backup_exchange.h"
 
 namespace godwit::node {
 
@@ -19,8 +20,8 @@ class Administration {
   Administration& operator=(const Administration&) = delete;
 
   void serve_by(net::HttpServer& server) { server.delegate(std::string(admin::kApiPrefix), api_); }
-  // Begins to answer other nodes.
-  void start(std::span<const MetricSheet* const> sheets);
+  // Begins to answer other nodes. `backups` is null without a disk.
+  void start(std::span<const MetricSheet* const> sheets, BackupExchange* backups);
   void stop();
 
   // The service thread calls these, and `look` once a second.

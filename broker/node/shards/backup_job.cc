@@ -1,8 +1,6 @@
 #include "broker/node/shards/backup_job.h"
 
 #include <fmt/format.h>
-#include <sys/resource.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <utility>
@@ -22,9 +20,6 @@ constexpr Duration kBackupPatience = std::chrono::minutes(10);
 constexpr Duration kCatchingUpPatience = std::chrono::seconds(20);
 constexpr Duration kBackupRetryInterval = std::chrono::milliseconds(100);
 constexpr int kBackupViewsMax = 10;
-// Beside a busy thread of the node, the backup gets a quarter of a processor. At the lowest
-// priority it would get a seventieth.
-constexpr int kBackupNiceness = 5;
 constexpr std::uint64_t kFirstBackupIdMax = admin::kBackupIdsOfNode / 2;
 
 tl::unexpected<Error> given_up() {
@@ -139,10 +134,7 @@ void BackupJob::end(std::string_view why) {
 // --- the job's thread ----------------------------------------------------------------------------
 
 void BackupJob::run() {
-  // Linux keeps a priority for each thread. A failure only makes the backup compete with clients.
-  const auto self = static_cast<id_t>(::gettid());
-  static_cast<void>(
-      ::setpriority(PRIO_PROCESS, self, ::getpriority(PRIO_PROCESS, self) + kBackupNiceness));
+  lower_priority_for_backups();
   std::unique_lock lock(mutex_);
   while (true) {
     changed_.wait(lock, [&] { return is_stopping_ || (order_ && !outcome_); });
@@ -168,6 +160,10 @@ Result<void> BackupJob::make(const Order& order) {
   if (!files) {
     return fail(files.error());
   }
+  if (is_spread()) {
+    return gather(order,
+                  shard_server::begin_backup(header, *files, shard_server::kScaleBackupFirstLine));
+  }
   const auto before = wait_for_entries(order, order.began);
   if (!before) {
     return fail(before.error());
@@ -180,13 +176,25 @@ Result<void> BackupJob::make(const Order& order) {
       return fail(fits.error());
     }
     if (*fits) {
-      const Result<void> begun = send(order, source.begin(*files));
-      return begun ? send(order, source) : begun;
+      return send_all(order, source.begin(*files), source);
     }
   }
   return fail(
       Error{"the shards of this node lag behind each other, or keep changing their leaders. Try "
             "another node"});
+}
+
+bool BackupJob::is_spread() const {
+  const auto known = needs_.shards.cluster().snapshot();
+  return known->state && known->state->is_spread();
+}
+
+Result<void> BackupJob::gather(const Order& order, ByteView beginning) {
+  BackupExchange::Port port(exchange_, [&](Duration time) { return pause(order, time); });
+  shard_server::BackupGatherer gatherer(port, crypto::KernelRandom().next_u64(),
+                                        needs_.store.shard_count());
+  const Result<void> prepared = gatherer.prepare();
+  return prepared ? send_all(order, beginning, gatherer) : prepared;
 }
 
 Result<bool> BackupJob::read(const Order& order, shard_server::BackupSource& source,
@@ -206,7 +214,11 @@ Result<bool> BackupJob::read(const Order& order, shard_server::BackupSource& sou
 Result<BackupJob::Positions> BackupJob::wait_for_entries(const Order& order, Instant until) {
   // A node that is alone has written all that it has acknowledged.
   while (!needs_.store.plan().is_alone()) {
-    if (const auto known = needs_.view.snapshot(); known->has_all_until >= until) {
+    const auto known = needs_.shards.cluster().snapshot();
+    if (is_spread()) {
+      return fail(Error{"the cluster has just begun to keep three copies. Begin the backup again"});
+    }
+    if (known->has_all_until >= until && known->applied.size() == needs_.store.shard_count()) {
       return known->applied;
     }
     if (needs_.clock.now() >= until + kCatchingUpPatience) {
@@ -221,16 +233,17 @@ Result<BackupJob::Positions> BackupJob::wait_for_entries(const Order& order, Ins
   return Positions();
 }
 
-Result<void> BackupJob::send(const Order& order, shard_server::BackupSource& source) {
-  while (true) {
+template <class Source>
+Result<void> BackupJob::send_all(const Order& order, ByteView beginning, Source& source) {
+  Result<void> sent = send(order, beginning);
+  while (sent) {
     const auto record = source.next();
     if (!record || !*record) {
       return record ? Result<void>() : fail(record.error());
     }
-    if (auto sent = send(order, **record); !sent) {
-      return sent;
-    }
+    sent = send(order, **record);
   }
+  return sent;
 }
 
 // Small records share a piece, so that they need no request each.

@@ -1,6 +1,7 @@
 // The BackupJob makes the backups of a running node, one at a time (docs/internals/backup.md). Its
 // thread reads a snapshot of the store at a lower priority. `godwit backup` fetches the bytes
-// through the administration, and the thread waits while they are not fetched.
+// through the administration, and the thread waits while they are not fetched. In a spread cluster
+// the thread gathers the shards from several nodes.
 //
 // The node owns it. The service thread calls the functions of admin::Backups.
 #pragma once
@@ -16,7 +17,7 @@
 
 #include "base/threads/runner.h"
 #include "broker/admin/control.h"
-#include "broker/node/shards/cluster_view.h"
+#include "broker/node/shards/backup_exchange.h"
 #include "broker/node/store/node_store.h"
 #include "broker/shard_server/backup/backup_source.h"
 #include "broker/shard_server/backup/backup_window.h"
@@ -28,7 +29,7 @@ class BackupJob final : public admin::Backups {
   // These objects outlive the job.
   struct Needs {
     const NodeStore& store;
-    const ClusterView& view;
+    NodeShards& shards;
     std::function<config::AccessConfig()> access;  // The service thread calls it.
     const Clock& clock;
     MetricSheet& metrics;  // The service thread writes them.
@@ -43,6 +44,7 @@ class BackupJob final : public admin::Backups {
   [[nodiscard]] Result<void> cancel(std::uint64_t id) override;
   // Gives up a backup that nobody fetches. The service thread calls it once a second.
   void look();
+  [[nodiscard]] BackupExchange& exchange() { return exchange_; }
 
  private:
   using Positions = std::vector<raft::LogPosition>;
@@ -59,16 +61,20 @@ class BackupJob final : public admin::Backups {
   // The job's thread calls these. Each returns at once when its order is no longer the current one.
   void run();
   [[nodiscard]] Result<void> make(const Order& order);
+  [[nodiscard]] bool is_spread() const;
+  [[nodiscard]] Result<void> gather(const Order& order, ByteView beginning);
   // Returns ClusterView::Snapshot::applied, once that covers the time `until`.
   [[nodiscard]] Result<Positions> wait_for_entries(const Order& order, Instant until);
   // Returns whether the view of `source`, which is from the time `viewed`, makes a right backup.
   [[nodiscard]] Result<bool> read(const Order& order, shard_server::BackupSource& source,
                                   const Positions& before, Instant viewed);
-  [[nodiscard]] Result<void> send(const Order& order, shard_server::BackupSource& source);
+  template <class Source>
+  [[nodiscard]] Result<void> send_all(const Order& order, ByteView beginning, Source& source);
   [[nodiscard]] Result<void> send(const Order& order, ByteView bytes);
   [[nodiscard]] Result<void> pause(const Order& order, Duration time);
 
   const Needs needs_;
+  BackupExchange exchange_{needs_.store, needs_.shards, needs_.clock};
   Metric& made_;
   Metric& failed_;
   Metric& last_made_;

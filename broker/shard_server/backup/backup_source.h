@@ -7,9 +7,8 @@
 // Only one shard is in memory at a time. The class is pure, and any one thread may use it.
 #pragma once
 
-#include <memory>
+#include <map>
 #include <optional>
-#include <set>
 #include <span>
 #include <vector>
 
@@ -17,8 +16,7 @@
 #include "broker/records/ids.h"
 #include "broker/records/payload_ref.h"
 #include "broker/shard_server/backup/backup_format.h"
-#include "cluster/replica/snapshots/snapshot_source.h"
-#include "storage/overlay.h"
+#include "broker/shard_server/backup/shard_replay.h"
 
 namespace godwit::shard_server {
 
@@ -28,10 +26,11 @@ class BackupSource {
   BackupSource(const storage::Reader& rows, const BackupHeader& header, const HashKey& hash_key)
       : rows_(rows), header_(header), hash_key_(hash_key) {}
 
-  // Call one of the next two functions for each shard. An error says what is damaged.
+  // Call one of the next three functions for each shard. An error says what is damaged.
   [[nodiscard]] bool has_read_all() const { return shards_.size() == header_.shard_count; }
-  // Applies the log up to the entry `last`, as far as it goes.
-  [[nodiscard]] Result<void> read_shard(raft::LogIndex last = raft::LogIndex(UINT64_MAX));
+  [[nodiscard]] Result<void> read_shard() { return read_shard(rows_, raft::LogIndex(UINT64_MAX)); }
+  // Applies the log up to the entry `last`, as far as it goes. `rows` may be those of another node.
+  [[nodiscard]] Result<void> read_shard(const storage::Reader& rows, raft::LogIndex last);
   // The shard is empty in the backup.
   void skip_shard();
 
@@ -54,17 +53,9 @@ class BackupSource {
   [[nodiscard]] Result<std::optional<Bytes>> next();
 
  private:
-  // These sequences describe the lanes between a shard and one other shard.
-  struct LaneEnds {
-    records::LaneSequence done;   // The outbox has dropped the messages up to this one.
-    records::LaneSequence sent;   // This is the last message that entered the outbox.
-    records::LaneSequence taken;  // This is the last message that came from the other shard.
-    bool is_taking = false;       // Some sessions have the message after that one.
-  };
   struct ReadShard {
-    replica::StateRow state;
-    std::unique_ptr<storage::Overlay> rows;  // They include the effects of the log.
-    std::vector<LaneEnds> lanes;             // By the other shard.
+    ReplayedShard replayed;
+    std::vector<LaneEnds> lanes;  // The other shard is the index.
   };
   // Returns the nearest value for `taken` that fits the sender.
   [[nodiscard]] records::LaneSequence fitting(std::size_t sender, std::size_t receiver) const;
@@ -78,7 +69,7 @@ class BackupSource {
   std::vector<ReadShard> shards_;
   std::uint16_t next_shard_ = 0;
   std::optional<replica::SnapshotSource> chunks_;
-  std::set<records::PayloadRef> payloads_;  // These are not written yet.
+  std::map<records::PayloadRef, const storage::Reader*> payloads_;  // These are not written yet.
   std::uint32_t next_piece_ = 0;
   bool needs_scale_level_ = false;
   bool has_ended_ = false;

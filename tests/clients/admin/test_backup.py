@@ -5,17 +5,15 @@ import resource
 import shutil
 import struct
 import subprocess
-import threading
 import unittest
 
+from backups import LONG_QUEUES, BackupTest
 from kit import mqtt_packets as mqtt
 from kit.broker import TOP, program, run
-from kit.members import KEPT, Data, MembersTest, alone, events, lose_disk
+from kit.members import KEPT, Data, events, lose_disk
 from kit.raw_client import RawClient
 
 GOLDEN = TOP / "tests" / "data" / "backups"
-PUBLISHERS = 4
-READERS = 8
 YEAR_MS = 365 * 86_400_000
 
 
@@ -28,40 +26,6 @@ def shift_clock(folder, milliseconds):
         for _ in range(8):
             crc = crc >> 1 ^ 0x82F63B78 * (crc & 1)
     (folder / "clock").write_bytes(times + struct.pack(">I", crc ^ 0xFFFFFFFF))
-
-
-class BackupTest(MembersTest):
-    def setUp(self):
-        super().setUp()
-        self.folder = self.new_folder()
-        self.file = self.folder / "backup"
-
-    def back_up(self, node, *flags, file=None):
-        return run("backup", str(file or self.file), "--directory", str(node.folder), *flags)
-
-    def expect(self, done, exit_code, words=""):
-        self.assertEqual(done.returncode, exit_code, done.stderr)
-        self.assertIn(words, done.stderr)
-
-    def restored(self, count, *flags, file=None):
-        """Returns so many running nodes with the data of the backup."""
-        place = self.new_folder()
-        self.expect(run("restore", str(file or self.file), "--directory", str(place / "node-1"), *flags), 0)
-        lines = (place / "node-1" / "FORMAT").read_text().splitlines()
-        (place / "cluster-id").write_text(next(line.split()[1] for line in lines if line.startswith("cluster ")))
-        nodes = self.make_nodes(folder=place, count=max(count, 3))[:count]
-        if count == 1:
-            nodes[0].command = alone(nodes[0].command)
-        self.start(*nodes)
-        self.wait_until_ready(*nodes)
-        return nodes
-
-    def start_alone(self, settings=None):
-        node = self.make_nodes(settings)[0]
-        node.command = alone(node.command)
-        node.start()
-        self.wait_until_ready(node)
-        return node
 
 
 class OfACluster(BackupTest):
@@ -97,57 +61,12 @@ class OfACluster(BackupTest):
 
     def test_has_each_acknowledged_message_once_although_publishers_go_on(self):
         """A message at QoS 2 passes from its publisher's shard to those of its readers."""
-        nodes = self.start_nodes({"limits.queue_messages_max": 1_000_000})
-        for number in range(READERS):
-            with RawClient(nodes[0].ports.mqtt) as reader:
-                reader.connect(f"reader-{number}", **KEPT)
-                reader.subscribe("flow/#", qos=2)
-                reader.disconnect()
-        acknowledged, is_over = collections.Counter(), threading.Event()
-
-        def publish(number):
-            with RawClient(nodes[number % 2].ports.mqtt) as publisher:
-                publisher.connect(f"publisher-{number}", **KEPT)
-                while not is_over.is_set() and publisher.publish(f"flow/{number}", b"%d" % acknowledged[number], 2) == 0:
-                    acknowledged[number] += 1
-
-        threads = [threading.Thread(target=publish, args=(number,)) for number in range(PUBLISHERS)]
-        for thread in threads:
-            thread.start()
-        try:
-            self.wait(lambda: all(acknowledged[number] > 10 for number in range(PUBLISHERS)), "messages")
-            owed = [acknowledged[number] for number in range(PUBLISHERS)]
+        nodes = self.start_nodes(LONG_QUEUES)
+        with self.flows(nodes[:2]) as acknowledged:
+            owed = list(acknowledged)
             self.expect(self.back_up(nodes[2]), 0)
-        finally:
-            is_over.set()
-            for thread in threads:
-                thread.join()
         self.stop(*nodes)
-
-        [node] = self.restored(1)
-        for number in range(PUBLISHERS):
-            with RawClient(node.ports.mqtt) as publisher:
-                publisher.connect(f"publisher-{number}")
-                self.assertEqual(publisher.publish(f"flow/{number}", b"last", 2), 0)
-        for number in range(READERS):
-            self.check_flows(node, f"reader-{number}", owed)
-
-    def check_flows(self, node, client_id, owed):
-        counts, open_flows = [0] * PUBLISHERS, PUBLISHERS
-        with RawClient(node.ports.mqtt) as reader:
-            reader.connect(client_id, **KEPT)
-            while open_flows:
-                packet = reader.receive()
-                reader.acknowledge(mqtt.PUBREC if packet.kind == mqtt.PUBLISH else mqtt.PUBCOMP, packet.packet_id)
-                if packet.kind != mqtt.PUBLISH:
-                    continue
-                flow = int(packet.topic.removeprefix("flow/"))
-                if packet.payload == b"last":
-                    self.assertGreaterEqual(counts[flow], owed[flow])
-                    open_flows -= 1
-                else:
-                    self.assertEqual(int(packet.payload), counts[flow])
-                    counts[flow] += 1
+        self.check_flows(self.restored(1)[0], owed)
 
     def test_keeps_the_queue_of_a_group_whose_only_connected_member_is_clean(self):
         nodes = self.start_nodes()
@@ -311,6 +230,13 @@ class OfAnEarlierVersion(BackupTest):
         for file in files:
             with self.subTest(file.name):
                 Data(self, None).check_all(self.restored(1, file=file)[0])
+                Data(self, None).check_all(self.restored(1, "--shards", "8", file=file, settings={"storage.shards": 8})[0])
+
+    def test_gets_only_a_multiple_of_its_shards(self):
+        target = self.folder / "target"
+        for count, words in (("2", "multiple of 4"), ("6", "multiple of 4"), ("0", "1000"), ("1004", "1000")):
+            self.expect(run("restore", str(GOLDEN / "format-1.backup"), "--directory", str(target), "--shards", count), 2, words)
+            self.assertFalse(target.exists())
 
 
 if __name__ == "__main__":
