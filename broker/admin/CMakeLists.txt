@@ -1,8 +1,9 @@
 add_room(admin
   SOURCES handlers.cc json.cc tokens.cc workers.cc
           agent/agent.cc agent/node_status.cc agent/scans.cc agent/stored_access.cc
-          agent/trace_logs.cc agent/visits.cc
+          agent/shard_answers.cc agent/trace_logs.cc agent/visits.cc
           api/api.cc api/arguments.cc api/call.cc api/continuation.cc api/openapi.cc api/route.cc
+          api/shard_reader.cc
           api/routes/access_routes.cc api/routes/client_routes.cc api/routes/explanation.cc
           api/routes/list_routes.cc api/routes/lookup.cc api/routes/message_routes.cc
           api/routes/node_routes.cc api/routes/publishing.cc api/routes/retained_routes.cc
@@ -12,6 +13,7 @@ add_room(admin
   HEADERS cluster_page.h control.h handlers.h json.h operations.h readiness.h tokens.h workers.h
           agent/agent.h agent/host.h agent/json_values.h agent/node_status.h agent/problem.h
           agent/questions.h agent/scans.h agent/stored_access.h agent/trace_logs.h agent/visits.h
+          agent/shard_answers.h agent/shard_questions.h api/shard_reader.h
           api/api.h api/arguments.h api/call.h api/continuation.h api/openapi.h api/route.h
           api/routes/explanation.h api/routes/lookup.h api/routes/publishing.h
           api/routes/session_change.h api/routes/user_end.h

@@ -10,9 +10,10 @@ GODWIT_FIELDS(ClusterReplicas, voting, following, copying, missing, receiving, c
 GODWIT_FIELDS(ClusterWait, reason, address, detail);
 GODWIT_FIELDS(ClusterOutage, shards, absent, needed);
 GODWIT_FIELDS(MemberFacts, node, address, id, disk, state, reaches, clients, shards_led, zone,
-              moves_clients, replicas);
+              moves_clients, replicas, replicas_held, replicas_to_move, shards);
 GODWIT_FIELDS(ClusterFacts, nodes, version, level, rebalancing, waits_for, outage, available_level,
-              role, edge_nodes);
+              role, edge_nodes, copies, is_spread, failures_tolerated, replicas_to_move);
+GODWIT_FIELDS(CopiesSet, copies, changed, replicas_to_move, message);
 GODWIT_FIELDS(LevelRaised, level, raised, message);
 
 }  // namespace godwit::admin

@@ -19,7 +19,7 @@ struct Version {
   std::string build;     // "release", "debug".
 };
 
-// Counts the replicas of one node: one for each shard, and one for the meta group.
+// Counts the replicas of one node: at most one for each shard, and one for the meta group.
 struct ClusterReplicas {
   std::uint64_t voting = 0;
   std::uint64_t following = 0;  // These are whole, and have no vote.
@@ -46,7 +46,14 @@ struct MemberFacts {
   std::optional<std::string> zone;
   bool moves_clients = false;               // The node takes part in a rebalance, and has too many.
   std::optional<ClusterReplicas> replicas;  // Also empty for a node of an earlier version.
+  // These follow the placement, so they also describe a node that is down.
+  std::uint64_t replicas_held = 0;     // The meta group does not count.
+  std::uint64_t replicas_to_move = 0;  // So many have yet to leave the node.
+  std::string shards = {};             // Each shard has a letter of kShardLetters.
 };
+
+inline constexpr const char* kShardLetters =
+    "L leads, v votes, f follows, c is being copied, ! is missing, ? is silent, . has no replica";
 
 // Says why a node is not admitted or a replica is not renewed.
 struct ClusterWait {
@@ -75,6 +82,22 @@ struct ClusterFacts {
   std::string role = "storage";  // That of the local node: "storage" or "edge".
   // Their positions follow those of `nodes`, and they have no disk and no replicas.
   std::vector<MemberFacts> edge_nodes = {};
+  std::uint64_t copies = 1;  // Each shard should have so many. An applicant has 0 here.
+  bool is_spread = false;    // The number of copies no longer follows the number of nodes.
+  // Any so many storage nodes may fail now. It is empty if the node is no member of a cluster.
+  std::optional<std::uint64_t> failures_tolerated = {};
+  std::uint64_t replicas_to_move = 0;
+};
+
+inline constexpr std::uint32_t kCopies = 3;
+inline constexpr const char* kOnlyThreeCopies =
+    "The number of copies can only be set to 3, and there is no way back to a copy on every node.";
+
+struct CopiesSet {
+  std::uint32_t copies = 0;
+  bool changed = false;  // Every node had every shard before this request.
+  std::uint64_t replicas_to_move = 0;
+  std::string message;
 };
 
 inline constexpr const char* kNothingToRaise =

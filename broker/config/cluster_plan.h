@@ -29,6 +29,7 @@ struct ClusterPlan {
   std::string zone;
   Duration patience = std::chrono::minutes(1);  // See membership::Self.
   bool is_edge = false;
+  Duration recopy_patience = std::chrono::minutes(10);  // See membership::Self.
 
   [[nodiscard]] bool is_alone() const { return !cluster.has_value(); }
 };

@@ -142,6 +142,7 @@ struct ClusterConfig {
   std::size_t copy_bytes_per_second = std::size_t{8} << 20U;
   std::string zone;
   std::uint32_t replace_after_seconds = 60;
+  std::uint32_t recopy_after_seconds = 600;
   std::uint32_t lease_milliseconds = 5000;
   std::string client_address;
   std::uint32_t rebalance_per_second = 50;

@@ -237,6 +237,7 @@ void Node::build_io_shares() {
     share->thread().connect(mailboxes());
   }
   access_.connect(mailboxes());
+  guard_access(false);
   build_distributor();
 }
 
@@ -323,15 +324,31 @@ admin::ClusterFacts Node::cluster_page() const {
   return page;
 }
 
-void Node::watch_cluster() {
-  shards_->announce_delay();
-  const bool is_ready = shards_->readiness() == admin::Readiness::kReady;
-  if (is_ready && !gate_.is_open() && !std::exchange(opens_gate_, true)) {
+void Node::guard_access(bool knows_all_shards) {
+  if (opens_gate_) {
+    return;
+  }
+  if (shards_->is_spread() && gate_.is_open()) {
+    gate_.close();
+    access_.set_incomplete(true);
+  }
+  opens_gate_ = knows_all_shards;
+  if (opens_gate_ && !gate_.is_open()) {
     access_.when_in_force([this] {
+      access_.set_incomplete(false);
       gate_.open();
-      log_.info("edge_serving");
+      if (config_.cluster.is_edge()) {
+        log_.info("edge_serving");
+      }
     });
   }
+}
+
+void Node::watch_cluster() {
+  shards_->announce_delay();
+  const admin::Readiness readiness = shards_->readiness();
+  const bool is_ready = readiness == admin::Readiness::kReady;
+  guard_access(is_ready || readiness == admin::Readiness::kFormerNode);
   steering_->look(is_ready && gate_.is_open());
   if (shards_->cluster().has_retired() && needs_.stop.request("removal")) {
     log_.warn(
@@ -408,9 +425,9 @@ void Node::build_control() {
   if (store_->on_disk() == nullptr) {
     return;
   }
-  backups_ = std::make_unique<BackupJob>(BackupJob::Needs{
-      *store_->on_disk(), shards_->cluster(), [this] { return reload_->running().access; },
-      needs_.clock, service_metrics_, log_});
+  backups_ = std::make_unique<BackupJob>(
+      BackupJob::Needs{*store_->on_disk(), *shards_, [this] { return reload_->running().access; },
+                       needs_.clock, service_metrics_, log_});
   control_ = std::make_unique<net::HttpServer>(
       net::HttpServerSettings{.connections_max = kControlConnectionsMax}, service_, open_pages_,
       control_metrics_);

@@ -91,6 +91,8 @@ class Node {
   [[nodiscard]] NodeOperations::Health health() const;
   // Does what a node of a cluster has to do ten times a second.
   void watch_cluster();
+  // Keeps a node that lacks shards from judging clients until it has all stored access records.
+  void guard_access(bool knows_all_shards);
   // Returns when an edge node has sent its clients away, or its time for that is over.
   void drain_edge();
   // Writes the other nodes' progress to disk (node/shards/old_copy_watch.h), if there is a cluster.

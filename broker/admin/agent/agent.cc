@@ -61,10 +61,13 @@ Outcome<std::string> Agent::dispatch(const Envelope& question) {
 }
 
 std::string Agent::answer(std::string_view question) {
-  auto body = dispatch<LookQuestion, SteerQuestion, ConnectionsQuestion, BacklogsQuestion,
-                       TraceStart, TraceRead, StatusQuestion, RecordQuestion, ConfigurationQuestion,
-                       ReloadQuestion, LogLevelsQuestion, ContinueQuestion>(
-      parse_as<Envelope>(question).value_or(Envelope()));
+  auto body =
+      dispatch<LookQuestion, SteerQuestion, ConnectionsQuestion, BacklogsQuestion, TraceStart,
+               TraceRead, StatusQuestion, RecordQuestion, ConfigurationQuestion, ReloadQuestion,
+               LogLevelsQuestion, ContinueQuestion, OfShard<HoldingQuestion>, OfShard<MarkQuestion>,
+               OfShard<SessionsQuestion>, OfShard<SubscribersQuestion>, OfShard<GroupsQuestion>,
+               OfShard<WaitingQuestion>, OfShard<QueuesQuestion>, OfShard<UserQuestion>,
+               OfShard<TableQuestion>>(parse_as<Envelope>(question).value_or(Envelope()));
   return text_of(json_of(body ? Envelope{.body = *std::move(body)}
                               : Envelope{std::string(body.error().kind.name), body.error().detail,
                                          body.error().kind.status}));
@@ -142,7 +145,7 @@ Outcome<ConnectionsReply> Agent::reply_to(const ConnectionsQuestion& question) {
 }
 
 Outcome<BacklogsReply> Agent::reply_to(const BacklogsQuestion& question) {
-  auto items = largest_backlogs(host_, visits_, Scan::Where::kFronts, question);
+  auto items = largest_backlogs(host_, visits_, {Scan::Where::kFronts}, question);
   if (!items) {
     return fail(items.error());
   }
@@ -161,10 +164,7 @@ Outcome<Nothing> Agent::reply_to(const TraceStart& question) {
   }
   // Each thread takes its calls in order, so the trace runs when these have returned.
   const auto visited = visits_.fronts([](front::Front& /*front*/, front::Turn& /*turn*/) {});
-  return after(visited && !host_.shape().is_edge
-                   ? visits_.part(0, [](session::SessionDirectory& /*shard*/) {})
-                   : visited,
-               reply);
+  return after(visited ? visits_.shard_server([] {}) : visited, reply);
 }
 
 Outcome<TraceReply> Agent::reply_to(const TraceRead& question) {

@@ -10,6 +10,7 @@
 
 #include "broker/admin/agent/host.h"
 #include "broker/admin/agent/node_status.h"
+#include "broker/admin/agent/shard_answers.h"
 #include "broker/admin/agent/trace_logs.h"
 #include "broker/admin/agent/visits.h"
 #include "broker/admin/workers.h"
@@ -66,6 +67,10 @@ class Agent {
   [[nodiscard]] Outcome<ContinueReply> reply_to(const ContinueQuestion& question) {
     return continuation_(question);
   }
+  template <class Question>
+  [[nodiscard]] auto reply_to(const OfShard<Question>& question) {
+    return ShardAnswers(host_, visits_, question.shard).since(question.applied_min, question.what);
+  }
 
   Host& host_;
   Continuation continuation_;
@@ -75,14 +80,5 @@ class Agent {
   NodeStatus status_;
   Workers workers_{"admin-agent"};
 };
-
-// Returns `value` if the visit that has filled it in took place.
-template <class T>
-[[nodiscard]] Outcome<T> after(const Outcome<void>& visit, T& value) {
-  if (!visit) {
-    return fail(visit.error());
-  }
-  return std::move(value);
-}
 
 }  // namespace godwit::admin

@@ -63,7 +63,18 @@ struct HostShape {
   HashKey placement_key;
   std::uint64_t process = 0;  // This number is chosen at random.
   Instant started;
-  bool is_edge = false;  // The node has no replicas, so `on_shard` must not be called.
+  bool is_edge = false;  // The node has no replicas and no disk.
+};
+
+// A ReplicaView is what this node has of a shard during one call.
+struct ReplicaView {
+  // It is null without a replica, and while a spread cluster fills the replica.
+  shard::Shard* shard = nullptr;
+  records::ShardTime now = {};
+  // This is the last entry that the replica has applied, or else the outline. 0 means unknown.
+  std::uint64_t applied = 0;
+  // In a spread cluster, this number changes when the sessions get other slots.
+  std::uint64_t copy = 0;
 };
 
 class Host {
@@ -82,6 +93,10 @@ class Host {
 
   // Returns all members, sorted by name. This node is always among them.
   [[nodiscard]] virtual std::vector<Member> members() const = 0;
+  // Returns whether each shard has three copies, so that a storage node may lack it.
+  [[nodiscard]] virtual bool is_spread() const = 0;
+  // Returns the names of the nodes that should have a replica, the most promising one first.
+  [[nodiscard]] virtual std::vector<std::string> holders_of(ShardId shard) const = 0;
   // `reply` is called once on any thread, with nothing if no answer will come.
   using Reply = std::function<void(std::optional<std::string>)>;
   virtual void call(NodeId to, const std::string& question, Reply reply) = 0;
@@ -89,9 +104,9 @@ class Host {
   // These run a function on the thread that owns its arguments. A thread that has ended drops it.
   virtual void on_front(ThreadIndex thread,
                         std::function<void(front::Front&, front::Turn&)> call) = 0;
-  virtual void on_shard(ShardId shard,
-                        std::function<void(shard::Shard&, records::ShardTime now)> call) = 0;
+  virtual void on_shard(ShardId shard, std::function<void(const ReplicaView&)> call) = 0;
   virtual void on_service(std::function<void()> call) = 0;
+  // Describes the shards that `on_shard` would show.
   virtual void describe_shards(std::function<void(std::vector<ShardFacts>)> take) = 0;
   // Sends a command to the shard's leader, unless there is none by `until`. No reply comes.
   virtual void request(ShardId shard, records::Command command, Instant until) = 0;
@@ -101,6 +116,8 @@ class Host {
   // Begins to raise the feature level, if that is possible and still needed. It may sync a file.
   // Call it only during `on_shard`, and repeat it until it is done.
   [[nodiscard]] virtual LevelRise raise_level() = 0;
+  // Asks the cluster for three copies of each shard. No reply comes.
+  virtual void ask_for_spread() = 0;
 
   // --- only on the service thread ----------------------------------------------------------------
 

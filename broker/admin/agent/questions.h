@@ -118,8 +118,9 @@ struct Position {
   std::uint64_t process = 0;  // Slots mean nothing to another process. 0 means the start.
   std::uint32_t part = 0;
   std::uint32_t slot = 0;
+  std::uint64_t copy = 0;  // They mean nothing to another copy of a shard either (ReplicaView).
 };
-GODWIT_FIELDS(Position, process, part, slot);
+GODWIT_FIELDS(Position, process, part, slot, copy);
 
 // A session has to fit every text that is not empty.
 struct Selection {
@@ -176,7 +177,8 @@ struct TraceStart {
   std::string host;
   std::uint32_t seconds = 0;
   std::uint32_t per_second = 0;
-  std::string shards_at;  // Every node has all shards, so only this one reports their drops.
+  // Only this node reports the drops in shards. In a spread cluster, each shard's leader does.
+  std::string shards_at;
   // With this field the trace is a watch. Its `seconds` count from the last read.
   std::optional<std::uint32_t> payload_bytes = {};
 };

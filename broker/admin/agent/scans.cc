@@ -46,24 +46,28 @@ bool scan_slice(session::SessionDirectory& directory, Scan& scan, const Take& ta
 Outcome<std::optional<Position>> run_scan(Host& host, Visits& visits, Scan& scan,
                                           const Take& take) {
   const HostShape& shape = host.shape();
-  const std::uint32_t first = scan.where == Scan::Where::kFronts ? shape.shard_count : 0;
-  // In a cluster, every client that subscribes has its session in a shard.
-  const bool has_fronts = scan.where == Scan::Where::kFronts ||
-                          (scan.where == Scan::Where::kStates && !shape.is_clustered);
-  const std::uint32_t end = has_fronts ? visits.part_count() : shape.shard_count;
+  const bool has_fronts = scan.where == Scan::Where::kFronts;
+  const std::uint32_t first = has_fronts ? shape.shard_count : 0;
+  const std::uint32_t end = has_fronts ? visits.part_count() : scan.from.part + 1;
   Position& at = scan.from;
   if (at.process != 0 && at.process != shape.process) {
     return problem(kGone, "The node has restarted since this cursor was made. Begin again.");
   }
-  at = {shape.process, std::max(at.part, first), at.slot};
+  at = {shape.process, std::max(at.part, first), at.slot, at.copy};
   const Instant until = host.now() + scan.time;
   while (at.part < end) {
     bool has_more = false;
-    const auto visited = visits.part(at.part, [&](session::SessionDirectory& directory) {
-      has_more = scan_slice(directory, scan, take);
-    });
+    bool is_same = false;
+    const auto visited =
+        visits.part(at.part, [&](session::SessionDirectory& directory, std::uint64_t copy) {
+          is_same = std::exchange(at.copy, copy) == copy || at.slot == 0;
+          has_more = is_same && scan_slice(directory, scan, take);
+        });
     if (!visited) {
       return fail(visited.error());
+    }
+    if (!is_same) {
+      return problem(kGone, "The replica was renewed while it was read.");
     }
     if (!has_more) {
       at = {shape.process, at.part + 1, 0};
@@ -92,14 +96,12 @@ void keep_largest(std::vector<BacklogFacts>& backlogs, std::size_t limit) {
   backlogs.resize(std::min(backlogs.size(), limit));
 }
 
-Outcome<std::vector<BacklogFacts>> largest_backlogs(Host& host, Visits& visits, Scan::Where where,
+Outcome<std::vector<BacklogFacts>> largest_backlogs(Host& host, Visits& visits, Scan scan,
                                                     const BacklogsQuestion& question) {
   std::vector<BacklogFacts> all;
-  Scan scan{.where = where,
-            .time = kWholeScanTime,
-            .sieve = {.queued_min = 1,
-                      .or_unsent = question.of_connected,
-                      .is_connected = question.of_connected}};
+  scan.time = kWholeScanTime;
+  scan.sieve = {
+      .queued_min = 1, .or_unsent = question.of_connected, .is_connected = question.of_connected};
   const auto scanned = run_scan(host, visits, scan, [&](const session::SessionView& view) {
     const session::QueueFacts queue = view.queue();
     all.push_back({std::string(view.client_id()), view.is_connected(), queue.messages, queue.bytes,

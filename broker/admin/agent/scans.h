@@ -24,21 +24,25 @@ inline constexpr Duration kWholeScanTime = std::chrono::seconds(8);
 // Bounds a page by its items and by the bytes of the texts that clients have chosen.
 class PageRoom {
  public:
-  explicit PageRoom(std::size_t items) : items_(items) {}
+  static constexpr std::size_t kBytesMax = std::size_t{256} << 10U;
+
+  explicit PageRoom(std::size_t items, std::size_t bytes = kBytesMax)
+      : items_(items), bytes_(std::min(bytes, kBytesMax)) {}
   void take(std::size_t bytes) {
     items_ -= std::min<std::size_t>(items_, 1);
     bytes_ -= std::min(bytes_, bytes);
   }
   [[nodiscard]] bool is_full() const { return items_ == 0 || bytes_ == 0; }
+  [[nodiscard]] std::size_t bytes() const { return bytes_; }
 
  private:
   std::size_t items_;
-  std::size_t bytes_ = std::size_t{256} << 10U;
+  std::size_t bytes_;
 };
 
 struct Scan {
-  enum class Where : std::uint8_t { kShards, kFronts, kStates };
-  Where where;  // kStates means all parts that hold subscriptions.
+  enum class Where : std::uint8_t { kOnePart, kFronts };
+  Where where;  // kOnePart means the part of `from`.
   Position from = {};
   Duration time = kPageTime;
   session::Sieve sieve = {};  // `take` may tighten it.
@@ -48,7 +52,8 @@ struct Scan {
 };
 
 // Calls `take` on the thread of each session. `take` returns how many subscriptions or items it has
-// read. The result says where to continue, and is empty at the end.
+// read. The result says where to continue, and is empty at the end. The problem is kGone if the
+// position has lost its meaning.
 using Take = std::function<std::size_t(const session::SessionView&)>;
 [[nodiscard]] Outcome<std::optional<Position>> run_scan(Host& host, Visits& visits, Scan& scan,
                                                         const Take& take);
@@ -58,7 +63,7 @@ using Take = std::function<std::size_t(const session::SessionView&)>;
 // Orders by messages, then by unsent bytes, and keeps the first `limit`.
 void keep_largest(std::vector<BacklogFacts>& backlogs, std::size_t limit);
 [[nodiscard]] Outcome<std::vector<BacklogFacts>> largest_backlogs(Host& host, Visits& visits,
-                                                                  Scan::Where where,
+                                                                  Scan scan,
                                                                   const BacklogsQuestion& question);
 
 // Keeps whichever of the two has happened last.

@@ -122,7 +122,7 @@ TraceReply TraceLogs::read(const std::string& id, std::uint64_t from, bool ends_
 void TraceLogs::look() {
   const std::lock_guard lock(mutex_);
   const Instant now = host_.now();
-  bool has_changed = false;
+  bool has_changed = !all_.empty() && is_spread_ != host_.is_spread();
   for (auto& [id, kept] : all_) {
     has_changed = (now >= kept.ends && std::exchange(kept.is_running, false)) || has_changed;
   }
@@ -144,7 +144,9 @@ void TraceLogs::announce() {
     }
     return some.empty() ? nullptr : std::make_shared<const session::Traces>(std::move(some));
   };
-  host_.trace_shards(running([](const Kept& kept) { return kept.with_shards; }));
+  is_spread_ = host_.is_spread();
+  host_.trace_shards(
+      running([&](const Kept& kept) { return is_spread_ ? !kept.renewal : kept.with_shards; }));
   const auto traces = running([](const Kept& kept) { return !kept.renewal; });
   const auto watches = running([](const Kept& kept) { return kept.renewal.has_value(); });
   host_.trace_links(traces);

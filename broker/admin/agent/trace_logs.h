@@ -47,6 +47,7 @@ class TraceLogs {
   Host& host_;
   std::mutex mutex_;
   std::map<std::string, Kept> all_;  // Guarded by mutex_.
+  bool is_spread_ = false;  // The cluster was so at the last `announce`. The mutex guards it too.
 };
 
 }  // namespace godwit::admin

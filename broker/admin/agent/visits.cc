@@ -38,6 +38,11 @@ Outcome<void> keep_appointment(const Post& post, const std::function<void(Argume
   return {};
 }
 
+Outcome<void> visit_replica(Host& host, ShardId shard,
+                            const std::function<void(const ReplicaView&)>& call) {
+  return keep_appointment([&](auto its) { host.on_shard(shard, std::move(its)); }, call);
+}
+
 }  // namespace
 
 Outcome<void> Visits::front(ThreadIndex thread,
@@ -54,12 +59,29 @@ Outcome<void> Visits::fronts(const std::function<void(front::Front&, front::Turn
   return {};
 }
 
-Outcome<void> Visits::shard(ShardId shard,
-                            const std::function<void(shard::Shard&, records::ShardTime)>& call) {
-  if (host_.shape().is_edge) {
-    return problem(kRefused, "An edge node has no replicas. Ask a storage node.");
+Outcome<void> Visits::shard(ShardId shard, const std::function<void(const ReplicaView&)>& call) {
+  bool is_here = false;
+  auto visited = visit_replica(host_, shard, [&](const ReplicaView& view) {
+    is_here = view.shard != nullptr;
+    if (is_here) {
+      call(view);
+    }
+  });
+  if (visited && !is_here) {
+    return problem(kUnavailable, "It has no whole replica of the shard.");
   }
-  return keep_appointment([&](auto its) { host_.on_shard(shard, std::move(its)); }, call);
+  return visited;
+}
+
+Outcome<void> Visits::shard_server(const std::function<void()>& call) {
+  return visit_replica(host_, ShardId(), [&](const ReplicaView& /*view*/) { call(); });
+}
+
+Outcome<std::uint64_t> Visits::applied(ShardId shard) {
+  std::uint64_t index = 0;
+  const auto visited =
+      visit_replica(host_, shard, [&](const ReplicaView& view) { index = view.applied; });
+  return after(visited, index);
 }
 
 Outcome<void> Visits::service(const std::function<void()>& call) {
@@ -99,18 +121,16 @@ std::uint32_t Visits::part_count() const {
   return std::uint32_t{host_.shape().shard_count} + host_.shape().front_count;
 }
 
-Outcome<void> Visits::part(std::uint32_t part,
-                           const std::function<void(session::SessionDirectory&)>& call) {
+Outcome<void> Visits::part(std::uint32_t part, const PartCall& call) {
   const std::uint16_t shards = host_.shape().shard_count;
   if (part >= shards) {
     return front(ThreadIndex(static_cast<std::uint16_t>(part - shards)),
-                 [&](front::Front& its, front::Turn& turn) { call(its.directory(turn)); });
+                 [&](front::Front& its, front::Turn& turn) { call(its.directory(turn), 0); });
   }
-  return shard(ShardId(static_cast<std::uint16_t>(part)),
-               [&](shard::Shard& its, records::ShardTime now) {
-                 shard::Directory directory(its, now);
-                 call(directory);
-               });
+  return shard(ShardId(static_cast<std::uint16_t>(part)), [&](const ReplicaView& view) {
+    shard::Directory directory(*view.shard, view.now);
+    call(directory, view.copy);
+  });
 }
 
 std::uint64_t Visits::hash_of(std::string_view name) const {

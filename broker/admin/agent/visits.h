@@ -8,6 +8,7 @@
 #include <atomic>
 #include <functional>
 #include <string_view>
+#include <utility>
 
 #include "broker/admin/agent/host.h"
 #include "broker/admin/agent/problem.h"
@@ -25,8 +26,12 @@ class Visits {
                       const std::function<void(front::Front&, front::Turn&)>& call);
   // Visits one front after the other.
   Outcome<void> fronts(const std::function<void(front::Front&, front::Turn&)>& call);
-  Outcome<void> shard(ShardId shard,
-                      const std::function<void(shard::Shard&, records::ShardTime)>& call);
+  // Fails if this node has no replica that can be read.
+  Outcome<void> shard(ShardId shard, const std::function<void(const ReplicaView&)>& call);
+  // Runs `call` on the shard server's thread, whichever replicas that has.
+  Outcome<void> shard_server(const std::function<void()>& call);
+  // Returns ReplicaView::applied.
+  [[nodiscard]] Outcome<std::uint64_t> applied(ShardId shard);
   Outcome<void> service(const std::function<void()>& call);
   [[nodiscard]] Outcome<std::vector<ShardFacts>> describe_shards();
   // Returns true when the shards, the retained messages and Host::access of this node have all that
@@ -35,8 +40,9 @@ class Visits {
 
   // The parts of a node are its shards, and then its fronts.
   [[nodiscard]] std::uint32_t part_count() const;
-  Outcome<void> part(std::uint32_t part,
-                     const std::function<void(session::SessionDirectory&)>& call);
+  // `copy` is ReplicaView::copy, or 0 in a front.
+  using PartCall = std::function<void(session::SessionDirectory&, std::uint64_t copy)>;
+  Outcome<void> part(std::uint32_t part, const PartCall& call);
 
   // Returns the shard of a client's session, of a retained message, or of a shared group.
   [[nodiscard]] ShardId shard_of(std::string_view name) const;
@@ -55,5 +61,14 @@ class Visits {
   Host& host_;
   std::atomic<bool> is_stopping_ = false;
 };
+
+// Returns `value` if the visit that has filled it in took place.
+template <class T>
+[[nodiscard]] Outcome<T> after(const Outcome<void>& visit, T& value) {
+  if (!visit) {
+    return fail(visit.error());
+  }
+  return std::move(value);
+}
 
 }  // namespace godwit::admin

@@ -64,6 +64,7 @@ class Call {
   // Waits until this node has all that was acknowledged before, if the route needs that. Without a
   // confirmation a change fails, and a read goes on with the note of `note_if_behind`.
   [[nodiscard]] Outcome<void> catch_up(const Route& route);
+  [[nodiscard]] bool has_caught_up() const { return has_caught_up_.value_or(false); }
 
   [[nodiscard]] const Operator& who() const { return who_; }
   [[nodiscard]] bool has(const char* name) const { return arguments_.contains(name); }

@@ -27,6 +27,9 @@ namespace {
 
 constexpr Duration kPollInterval = std::chrono::milliseconds(200);
 
+constexpr const char* kEarlierVersion =
+    "this node runs an earlier version, which does not know the command. Upgrade all nodes first.";
+
 // A step of a command gives the line to show, and an exit code if the command is over.
 struct Progress {
   std::string line;
@@ -98,6 +101,11 @@ struct RemovalWatch {
       return now < begins_by ? Progress() : after_vain_request(page);
     }
     const auto& wait = page.waits_for;
+    if (const std::uint64_t left = std::max(node->replicas_held, node->replicas_to_move);
+        page.is_spread && left > 0) {
+      return {address + ": " + estimate.after(left, now) +
+              (wait ? " The cluster waits: " + wait->detail : "")};
+    }
     return {!wait ? address + " gives up its votes and its clients."
                   : "The removal waits: " + wait->detail};
   }
@@ -111,7 +119,29 @@ struct RemovalWatch {
       {};  // An empty node may take the address at once, under another id.
   bool has_asked_again = false;
   bool has_begun = false;
+  MoveEstimate estimate = {};
 };
+
+// The placement has reached its goal before the nodes have acted on it, so their reports count too.
+Progress step_to_three_copies(const admin::ClusterFacts& page, MoveEstimate& estimate) {
+  const auto is_settled = [](const admin::MemberFacts& node) {
+    return node.shards.find_first_not_of("Lv.") == std::string::npos &&
+           (!node.replicas || node.replicas->following + node.replicas->copying == 0);
+  };
+  const std::string wait = page.waits_for ? " The cluster waits: " + page.waits_for->detail : "";
+  if (!page.is_spread) {
+    return {};  // A load balancer has chosen a node that has yet to learn it.
+  }
+  if (page.replicas_to_move > 0) {
+    return {estimate.after(page.replicas_to_move, os::BootClock().now()) + wait};
+  }
+  if (const auto late = std::ranges::find_if_not(page.nodes, is_settled);
+      late != page.nodes.end()) {
+    return {fmt::format("{} ({}) has yet to confirm its replicas.{}", late->address, late->state,
+                        wait)};
+  }
+  return {"Each shard has three copies, and all are in their places.", os::kExitOk};
+}
 
 // A RebalanceWatch reads from the pages of a node what a rebalance achieves.
 struct RebalanceWatch {
@@ -152,6 +182,25 @@ struct RebalanceWatch {
 };
 
 }  // namespace
+
+const std::string& MoveEstimate::after(std::uint64_t left, Instant now) {
+  constexpr std::uint64_t kSecondsShownMax = 90;
+  if (since_ && left == left_) {
+    return text_;
+  }
+  since_ = since_.value_or(now);
+  done_ += left_ - std::min(left_, left);
+  left_ = left;
+  text_ = fmt::format("{} of {} replicas have moved", done_, done_ + left);
+  if (done_ == 0) {
+    return text_ += '.';
+  }
+  const auto spent = static_cast<std::uint64_t>((now - *since_) / std::chrono::milliseconds(1));
+  const std::uint64_t seconds = (spent * left / done_ + 999) / 1'000;
+  return text_ += seconds <= kSecondsShownMax
+                      ? fmt::format("; about {} s to go.", seconds)
+                      : fmt::format("; about {} min to go.", (seconds + 30) / 60);
+}
 
 std::string why_uneven(const std::vector<std::uint64_t>& before,
                        const std::vector<std::uint64_t>& after) {
@@ -231,6 +280,34 @@ int run_command(const ClusterRebalanceCommand& command) {
   return exit_code ? *exit_code : complain("this node has ended. The others go on without it.");
 }
 
+int run_command(const ClusterCopiesCommand& command) {
+  if (command.copies != admin::kCopies) {
+    return config::report({Error{admin::kOnlyThreeCopies}});
+  }
+  const auto node = RunningNode::find(command.sources, command.directory, command.remote);
+  if (!node) {
+    return config::report(node.error());
+  }
+  auto answer = node->call("POST", "cluster/copies", {{"copies", command.copies}});
+  if (!answer) {
+    return complain(answer.error().status == admin::kNotFound.status ? kEarlierVersion
+                                                                     : answer.error().text);
+  }
+  if (!command.json) {
+    fmt::print("{}\n", cell_of(*answer, "message"));
+  }
+  MoveEstimate estimate;
+  const auto exit_code = follow(*node, [&](const admin::ClusterFacts& page) {
+    const Progress progress = step_to_three_copies(page, estimate);
+    return Progress{command.json ? "" : progress.line, progress.exit_code};
+  });
+  if (!exit_code) {
+    return complain("this node has ended. The others go on; repeat the command at one of them.");
+  }
+  (*answer)["replicas_to_move"] = 0;
+  return command.json ? print_text(admin::text_of(*answer) + '\n') : *exit_code;
+}
+
 int run_command(const ClusterRaiseLevelCommand& command) {
   const auto print = [&](const admin::Json& answer) {
     return print_text((command.json ? admin::text_of(answer) : cell_of(answer, "message")) + '\n');
@@ -248,10 +325,8 @@ int run_command(const ClusterRaiseLevelCommand& command) {
   }
   const auto done = node->call("POST", "cluster/raise-level");
   if (!done) {
-    return complain(done.error().status == admin::kNotFound.status
-                        ? "this node runs an earlier version, which does not know the command. "
-                          "Upgrade all nodes first."
-                        : done.error().text);
+    return complain(done.error().status == admin::kNotFound.status ? kEarlierVersion
+                                                                   : done.error().text);
   }
   return print(*done);
 }

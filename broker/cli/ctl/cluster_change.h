@@ -1,5 +1,5 @@
-// `godwit cluster remove`, `rebalance` and `raise-level` give a command to the node on this
-// machine, and show its progress until it is done. Each returns an exit code.
+// `godwit cluster remove`, `rebalance`, `raise-level` and `copies` give a command to the node on
+// this machine, and show its progress until it is done. Each returns an exit code.
 #pragma once
 
 #include <cstdint>
@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "base/time.h"
 #include "broker/cli/common/subcommand.h"
 
 namespace godwit::cli {
@@ -34,6 +35,28 @@ struct ClusterRaiseLevelCommand {
   bool json = false;
 };
 
+struct ClusterCopiesCommand {
+  config::ConfigSources sources;
+  std::string directory;
+  RemoteNode remote;
+  std::uint32_t copies = 0;
+  bool json = false;
+};
+
+// A MoveEstimate says how far moves have come, and how long the rest takes at their pace so far.
+class MoveEstimate {
+ public:
+  // The text changes only when `left` does.
+  [[nodiscard]] const std::string& after(std::uint64_t left, Instant now);
+
+ private:
+  std::optional<Instant> since_;
+  std::uint64_t left_ = 0;
+  std::uint64_t done_ = 0;
+  std::string text_;
+};
+
+[[nodiscard]] int run_command(const ClusterCopiesCommand& command);
 [[nodiscard]] int run_command(const ClusterRemoveCommand& command);
 [[nodiscard]] int run_command(const ClusterRebalanceCommand& command);
 [[nodiscard]] int run_command(const ClusterRaiseLevelCommand& command);

@@ -20,8 +20,10 @@ constexpr const char* kStatusFooter =
     "\n\nExit codes: 0 done, 1 the node did not answer or the output could not be written, 2 the "
     "command line is wrong, 7 a node is down or not ready, 8 a shard has no leader.";
 constexpr const char* kRemoveFooter =
-    "Other nodes become voters in its place, and the node sends its clients away and ends. A node "
-    "that is down "
+    "Other nodes become voters in its place, and the node sends its clients away and ends. With "
+    "three "
+    "copies of each shard, its replicas move first, and several nodes can be removed at once. A "
+    "node that is down "
     "can be removed too. Its directory is refused from then on. The removal goes on if this "
     "command is interrupted."
     "\n\nExit codes: 0 done, 1 refused, or no node answered, 2 the command line or the "
@@ -38,6 +40,13 @@ constexpr const char* kRaiseLevelFooter =
     "version. The command can be repeated."
     "\n\nExit codes: 0 done, 1 refused or not confirmed, or no node answered, 2 the command line "
     "or the configuration is wrong.";
+constexpr const char* kCopiesFooter =
+    "Spreads the shards over the storage nodes while the cluster serves, so that it can grow to 32 "
+    "of them. It raises the feature level first, and there is no way back from either step. The "
+    "command ends when all replicas are in their places. The moves go on if it is interrupted, "
+    "and it can be repeated."
+    "\n\nExit codes: 0 done, 1 refused or not confirmed, or no node answered, 2 the command line "
+    "or the configuration is wrong.";
 
 class ClusterSubcommand final : public Subcommand {
  public:
@@ -47,7 +56,8 @@ class ClusterSubcommand final : public Subcommand {
         remove_(*app_.add_subcommand("remove", "Take a node out of the cluster for good")),
         rebalance_(*app_.add_subcommand("rebalance", "Spread the clients evenly over the nodes")),
         raise_level_(
-            *app_.add_subcommand("raise-level", "Complete an upgrade, and give up the way back")) {
+            *app_.add_subcommand("raise-level", "Complete an upgrade, and give up the way back")),
+        copies_(*app_.add_subcommand("copies", "Keep three copies of each shard, for good")) {
     app_.require_subcommand(1);
     app_.footer(kClusterFooter);
 
@@ -56,6 +66,7 @@ class ClusterSubcommand final : public Subcommand {
         ->capture_default_str();
     status_.add_flag("--json", status_command_.json, "Print the page itself instead of a table");
     status_.add_flag("--check", status_command_.check, "Say by the exit code whether all is well");
+    status_.add_flag("--shards", status_command_.shards, "Also show which node has which shard");
 
     remove_.footer(kRemoveFooter);
     remove_
@@ -85,6 +96,14 @@ class ClusterSubcommand final : public Subcommand {
     raise_level_.add_flag("--json", raise_level_command_.json, "Print the answer as JSON");
     add_node_flags(raise_level_, raise_level_command_.sources, raise_level_command_.directory,
                    raise_level_command_.remote);
+
+    copies_.footer(kCopiesFooter);
+    copies_.add_option("number", copies_command_.copies, "The number of copies, which must be 3")
+        ->type_name("N")
+        ->required();
+    copies_.add_flag("--json", copies_command_.json, "Print only the result, as JSON");
+    add_node_flags(copies_, copies_command_.sources, copies_command_.directory,
+                   copies_command_.remote);
   }
 
   [[nodiscard]] std::optional<Command> chosen() const override {
@@ -97,6 +116,9 @@ class ClusterSubcommand final : public Subcommand {
     if (raise_level_.parsed()) {
       return raise_level_command_;
     }
+    if (copies_.parsed()) {
+      return copies_command_;
+    }
     return status_.parsed() ? std::optional<Command>(status_command_) : std::nullopt;
   }
 
@@ -106,10 +128,12 @@ class ClusterSubcommand final : public Subcommand {
   CLI::App& remove_;
   CLI::App& rebalance_;
   CLI::App& raise_level_;
+  CLI::App& copies_;
   ClusterStatusCommand status_command_;
   ClusterRemoveCommand remove_command_;
   ClusterRebalanceCommand rebalance_command_;
   ClusterRaiseLevelCommand raise_level_command_;
+  ClusterCopiesCommand copies_command_;
 };
 
 }  // namespace

@@ -87,7 +87,9 @@ std::string advice_in(const admin::ClusterFacts& page) {
   for (const admin::MemberFacts& node : page.nodes) {
     if (node.state == "down") {
       lines += visible(node.address) +
-               " is down. Start it; if its disk is lost, with an empty directory.\n";
+               (page.is_spread && node.replicas_held == 0
+                    ? " is down, and has no shards. Start it, or use `godwit cluster remove`.\n"
+                    : " is down. Start it; if its disk is lost, with an empty directory.\n");
     }
   }
   return lines;
@@ -114,6 +116,47 @@ std::string level_hint(const admin::ClusterFacts& page) {
       *page.available_level);
 }
 
+std::string copies_lines(const admin::ClusterFacts& page) {
+  if (!page.is_spread) {
+    return {};
+  }
+  const std::uint64_t nodes = page.failures_tolerated.value_or(0);
+  std::string lines =
+      fmt::format("The cluster keeps three copies of each shard. {} may fail now.\n",
+                  nodes == 0 ? "No node" : fmt::format("Any {} of the nodes", nodes));
+  if (page.replicas_to_move > 0) {
+    lines += fmt::format("Replicas still to move: {}.\n", page.replicas_to_move);
+  }
+  return lines;
+}
+
+// Returns a row for each node and a column for each shard, in blocks that fit a terminal.
+std::string shard_picture_of(const admin::ClusterFacts& page) {
+  constexpr std::size_t kInColumn = 8;
+  constexpr std::size_t kInBlock = 64;
+  const std::size_t count = page.nodes.empty() ? 0 : page.nodes.front().shards.size();
+  if (count == 0) {
+    return "\nThis node does not say which node has which shard.\n";
+  }
+  std::string picture;
+  for (std::size_t block = 0; block < count; block += kInBlock) {
+    std::vector<TableRow> rows{{"SHARDS"}};
+    for (const admin::MemberFacts& node : page.nodes) {
+      rows.push_back({visible(node.address)});
+    }
+    for (std::size_t first = block; first < std::min(count, block + kInBlock); first += kInColumn) {
+      rows.front().push_back(std::to_string(first));
+      for (std::size_t node = 0; node < page.nodes.size(); ++node) {
+        const std::string& letters = page.nodes[node].shards;
+        rows[node + 1].push_back(
+            visible(letters.substr(std::min(first, letters.size()), kInColumn)));
+      }
+    }
+    picture += '\n' + TableLayout().lines_of(rows);
+  }
+  return picture + admin::kShardLetters + '\n';
+}
+
 std::string edge_table_of(const admin::ClusterFacts& page) {
   if (page.edge_nodes.empty()) {
     return {};
@@ -137,7 +180,10 @@ std::string status_table_of(const admin::ClusterFacts& page) {
   if (has_zones) {
     rows.back().emplace_back("ZONE");
   }
-  std::string notes;
+  if (page.is_spread) {
+    rows.back().insert(rows.back().end(), {"SHARDS", "TO MOVE"});
+  }
+  std::string notes = copies_lines(page);
   for (const admin::MemberFacts& node : page.nodes) {
     rows.push_back(
         {visible(node.address), node.id ? std::to_string(*node.id) : "-",
@@ -147,11 +193,19 @@ std::string status_table_of(const admin::ClusterFacts& page) {
     if (has_zones) {
       rows.back().push_back(visible(node.zone.value_or("-")));
     }
+    if (page.is_spread) {
+      rows.back().push_back(std::to_string(node.replicas_held));
+      rows.back().push_back(std::to_string(node.replicas_to_move));
+    }
     notes += copy_line(node);
   }
   notes += page.rebalancing ? "A rebalance moves clients.\n" : "";
   notes += advice_in(page) + level_hint(page);
   return TableLayout().lines_of(rows) + edge_table_of(page) + (notes.empty() ? "" : "\n" + notes);
+}
+
+std::string status_with_shards(const admin::ClusterFacts& page) {
+  return status_table_of(page) + shard_picture_of(page);
 }
 
 template <class Value>
@@ -176,8 +230,8 @@ Result<Value> read_status_page(std::string_view text, Value (*read)(const admin:
 
 }  // namespace
 
-Result<std::string> cluster_table(std::string_view page) {
-  return read_status_page(page, status_table_of);
+Result<std::string> cluster_table(std::string_view page, bool with_shards) {
+  return read_status_page(page, with_shards ? status_with_shards : status_table_of);
 }
 
 int cluster_verdict(std::string_view page) {
@@ -200,7 +254,7 @@ int run_command(const ClusterStatusCommand& command) {
         response ? endpoint->url + ": it does not have that page" : response.error().text)});
   };
   const auto page = get("/cluster");
-  const auto table = page ? cluster_table(*page) : page;
+  const auto table = page ? cluster_table(*page, command.shards) : page;
   if (!table) {
     fmt::print(stderr, "godwit: {}{}\n--http names the address that is the http.bind of a node.\n",
                page ? command.remote.address + ": " : "", table.error().text);

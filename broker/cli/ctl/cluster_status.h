@@ -13,11 +13,12 @@ struct ClusterStatusCommand {
   RemoteNode remote = {"localhost:9883"};
   bool json = false;   // If false, the output is a table.
   bool check = false;  // The exit code says how the cluster is.
+  bool shards = false;
 };
 
 // Returns the table for people. The page may come from any version, or from another program. Its
 // texts cannot steer a terminal.
-[[nodiscard]] Result<std::string> cluster_table(std::string_view page);
+[[nodiscard]] Result<std::string> cluster_table(std::string_view page, bool with_shards = false);
 
 // Returns the exit code of --check for a page that cluster_table has taken.
 [[nodiscard]] int cluster_verdict(std::string_view page);

@@ -76,7 +76,7 @@ class ClusterChecker {
     if (!is_well || different.size() != membership::kSeeds ||
         members_.size() != membership::kSeeds) {
       report("members",
-             "must name three nodes, each as NAME:PORT, parted by blanks. A fourth or fifth "
+             "must name three nodes, each as NAME:PORT, parted by blanks. Each further "
              "node has the same list, and its own name in cluster.self");
     }
   }

@@ -23,7 +23,7 @@ constexpr std::array kClusterRows = {
         .type = OptionType::kText,
         .help =
             "The `NAME:PORT` at which the other nodes reach this one: one of `cluster.members`, "
-            "or that of a fourth or fifth node or of an edge node.",
+            "or that of a further storage node or of an edge node.",
         .field = OPTION_FIELD(config.cluster.self),
     },
     Option{
@@ -82,7 +82,7 @@ constexpr std::array kClusterRows = {
         .name = "cluster.zone",
         .type = OptionType::kText,
         .help = "A name for what may fail together with this node, such as a rack or an "
-                "availability zone. With four or five nodes, the voters of a shard are in as many "
+                "availability zone. With four or more nodes, the voters of a shard are in as many "
                 "zones as possible. Empty: this node shares a zone with no other.",
         .field = OPTION_FIELD(config.cluster.zone),
     },
@@ -91,9 +91,20 @@ constexpr std::array kClusterRows = {
         .type = OptionType::kSeconds,
         .min = 1,
         .max = 86'400,
-        .help = "With four or five nodes: how long a node may be silent before others "
+        .help = "With four or five nodes that each have all shards: how long a node may be silent "
+                "before others "
                 "become voters in its place. It becomes a voter again when it is back.",
         .field = OPTION_FIELD(config.cluster.replace_after_seconds),
+    },
+    Option{
+        .name = "cluster.recopy_after_seconds",
+        .type = OptionType::kSeconds,
+        .min = 1,
+        .max = 604'800,
+        .help = "With three copies of each shard on four or more nodes: how long a node may be "
+                "away before its replicas are copied anew to other nodes. Its shards have two "
+                "copies until then. Choose more than a restart takes, and the same on all nodes.",
+        .field = OPTION_FIELD(config.cluster.recopy_after_seconds),
     },
     Option{
         .name = "cluster.lease_milliseconds",

@@ -72,8 +72,9 @@ constexpr std::array kSections = {
     Section{.name = "tracing", .help = "Spans for OpenTelemetry: see `tracing.md`."},
     Section{.name = "storage",
             .help = "Where persistent sessions and their messages are stored: see `storage.md`."},
-    Section{.name = "cluster",
-            .help = "Up to five nodes that keep everything together: see `docs/clustering.md`."},
+    Section{
+        .name = "cluster",
+        .help = "Up to 32 storage nodes that keep everything together: see `docs/clustering.md`."},
     Section{.name = "limits",
             .help = "Everything has a bound; what happens beyond it is in `limits.md`."},
     Section{.name = "queue",

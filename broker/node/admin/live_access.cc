@@ -83,8 +83,10 @@ void LiveAccess::apply(Changes changes) {
   if (changes.users) {
     apply_users(*before, *now);
   }
-  if (changes.rules) {
+  if (changes.rules && !is_incomplete_) {
     needs_.shards.post([policy = now->policy](auto& server) { server.set_policy(*policy); });
+  }
+  if (changes.rules) {
     on_fronts({[policy = now->policy](front::Front& front, front::Turn& turn) {
       front.set_policy(*policy, turn);
     }});
@@ -147,6 +149,15 @@ void LiveAccess::apply_users(const admin::AccessState& before, const admin::Acce
 // `apply`, and in the second they take its results.
 void LiveAccess::when_in_force(std::function<void()> then) {
   after_fronts([this, last = std::move(then)] { after_fronts(last); });
+}
+
+void LiveAccess::set_incomplete(bool is_incomplete) {
+  is_incomplete_ = is_incomplete;
+  needs_.shards.post([policy = is_incomplete ? access::Policy::allow_all() : state()->policy,
+                      logins = is_incomplete ? nullptr : &needs_.logins](auto& server) {
+    server.set_policy(*policy);
+    server.use(logins);
+  });
 }
 
 void LiveAccess::after_fronts(std::function<void()> then) {

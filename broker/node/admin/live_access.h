@@ -40,6 +40,9 @@ class LiveAccess final : public front::OwnRecords {
   // Calls `then` on the service thread when all records that the shard server has sent to the
   // fronts so far are in force on all threads.
   void when_in_force(std::function<void()> then);
+  // While records may be missing, the shards led here queue every message and take no user for
+  // gone. Otherwise they would drop what a missing rule allows, and the sessions of missing users.
+  void set_incomplete(bool is_incomplete);
 
  private:
   // New rules make fronts and shards check every subscription, and new bans every connection. So
@@ -60,6 +63,7 @@ class LiveAccess final : public front::OwnRecords {
   std::vector<net::IoMailbox*> fronts_;
   config::AccessConfig config_;
   admin::AccessState files_;  // It has no records.
+  bool is_incomplete_ = false;
 
   mutable std::mutex mutex_;  // Guards the following fields.
   admin::StoredAccess records_;

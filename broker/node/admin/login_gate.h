@@ -1,5 +1,6 @@
-// An edge node starts without the stored users, rules and bans. The LoginGate refuses every login
-// as "server unavailable" until they are in force. It then stays open.
+// An edge node starts without the stored users, rules and bans, and a node of a spread cluster with
+// only some. The LoginGate refuses every login as "server unavailable" until they are in force. It
+// then stays open.
 //
 // The node owns it. Thread: any.
 #pragma once
@@ -19,6 +20,7 @@ class LoginGate final : public net::AuthenticationService {
       : behind_(behind), is_open_(is_open) {}
 
   void open() { is_open_ = true; }
+  void close() { is_open_ = false; }
   [[nodiscard]] bool is_open() const { return is_open_; }
 
   [[nodiscard]] std::optional<access::AuthenticationResult> request(

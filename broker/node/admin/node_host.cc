@@ -35,6 +35,32 @@ admin::ShardFacts describe_shard(shard_server::LocalShards& shards, ShardId id,
   return facts;
 }
 
+// A cluster that is not spread shows a replica that is being filled, with a note that it is behind.
+bool can_be_read(shard_server::LocalShards& shards, ShardId id) {
+  if (!shards.identity().is_spread) {
+    return shards.holds(id);
+  }
+  const shard_server::LocalShard* local = shards.current(id);
+  return local != nullptr && !local->kept && local->replica->applied() != raft::LogIndex();
+}
+
+admin::ReplicaView view_of(shard_server::ShardServer& server, ShardId id) {
+  shard_server::LocalShards& shards = server.shards();
+  if (!can_be_read(shards, id)) {
+    const shard_server::KnownShard& known = std::as_const(shards).known().at(id);
+    return {.applied = known.follows_outline() ? known.applied().value() : 0};
+  }
+  const shard_server::ShardReplica& replica = shards.replica(id);
+  admin::ReplicaView view{&replica.shard(), replica.clock().at(shards.now()),
+                          replica.applied().value()};
+  if (shards.identity().is_spread && server.members().takes_part()) {
+    const membership::Record& record = server.members().membership().record();
+    view.copy = record.state->replica_on(shard_server::group_of(id), record.node).value() +
+                replica.generation();
+  }
+  return view;
+}
+
 }  // namespace
 
 NodeHost::NodeHost(Needs needs) : needs_(std::move(needs)) {
@@ -88,6 +114,24 @@ std::vector<admin::Member> NodeHost::members() const {
   return all;
 }
 
+std::vector<std::string> NodeHost::holders_of(ShardId shard) const {
+  constexpr std::string_view kBestFirst = "Lvfc!?";  // See admin::kShardLetters.
+  const auto known = needs_.shards.cluster().snapshot();
+  std::vector<std::string> names;
+  for (const char letter : kBestFirst) {
+    for (const admin::MemberFacts& node : known->page.nodes) {
+      if (shard.value() < node.shards.size() && node.shards[shard.value()] == letter) {
+        names.insert(node.address == needs_.self ? names.begin() : names.end(), node.address);
+      }
+    }
+  }
+  return names;
+}
+
+void NodeHost::ask_for_spread() {
+  needs_.shards.post([](shard_server::ShardServer& server) { server.members().ask_for_spread(); });
+}
+
 void NodeHost::call(NodeId to, const std::string& question, Reply reply) {
   needs_.shards.peers()->calls().call(to, question, std::move(reply));
 }
@@ -99,11 +143,9 @@ void NodeHost::on_front(ThreadIndex thread, std::function<void(front::Front&, fr
   needs_.fronts.at(thread.value())->post_always(net::FrontCall{std::move(call)});
 }
 
-void NodeHost::on_shard(ShardId shard,
-                        std::function<void(shard::Shard&, records::ShardTime)> call) {
+void NodeHost::on_shard(ShardId shard, std::function<void(const admin::ReplicaView&)> call) {
   needs_.shards.post([shard, its = std::move(call)](shard_server::ShardServer& server) {
-    const shard_server::ShardReplica& replica = server.shards().replica(shard);
-    its(replica.shard(), replica.clock().at(server.shards().now()));
+    its(view_of(server, shard));
   });
 }
 
@@ -111,7 +153,9 @@ void NodeHost::describe_shards(std::function<void(std::vector<admin::ShardFacts>
   needs_.shards.post([all = members(), its = std::move(take)](shard_server::ShardServer& server) {
     std::vector<admin::ShardFacts> described;
     for (const shard_server::LocalShard& local : server.shards()) {
-      described.push_back(describe_shard(server.shards(), local.id, all));
+      if (can_be_read(server.shards(), local.id)) {
+        described.push_back(describe_shard(server.shards(), local.id, all));
+      }
     }
     its(std::move(described));
   });
@@ -125,9 +169,7 @@ void NodeHost::request(ShardId shard, records::Command command, Instant until) {
 
 void NodeHost::trace_shards(std::shared_ptr<const session::Traces> traces) {
   needs_.shards.post([all = std::move(traces)](shard_server::ShardServer& server) {
-    for (shard_server::LocalShard& local : server.shards()) {
-      local.replica->set_traces(all);
-    }
+    server.shards().set_traces(all);
   });
 }
 

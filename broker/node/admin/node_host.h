@@ -44,17 +44,19 @@ class NodeHost final : public admin::Host {
   [[nodiscard]] Result<std::string> hash(std::string_view password, bool for_scram) override;
 
   [[nodiscard]] std::vector<admin::Member> members() const override;
+  [[nodiscard]] bool is_spread() const override { return needs_.shards.is_spread(); }
+  [[nodiscard]] std::vector<std::string> holders_of(ShardId shard) const override;
   void call(NodeId to, const std::string& question, Reply reply) override;
 
   void on_front(ThreadIndex thread, std::function<void(front::Front&, front::Turn&)> call) override;
-  void on_shard(ShardId shard,
-                std::function<void(shard::Shard&, records::ShardTime)> call) override;
+  void on_shard(ShardId shard, std::function<void(const admin::ReplicaView&)> call) override;
   void on_service(std::function<void()> call) override { needs_.service.post(std::move(call)); }
   void describe_shards(std::function<void(std::vector<admin::ShardFacts>)> take) override;
   void request(ShardId shard, records::Command command, Instant until) override;
   void trace_shards(std::shared_ptr<const session::Traces> traces) override;
   void trace_links(std::shared_ptr<const session::Traces> traces) override;
   [[nodiscard]] admin::LevelRise raise_level() override { return needs_.shards.raise_level(); }
+  void ask_for_spread() override;
 
   [[nodiscard]] const admin::Operations& operations() const override { return needs_.operations; }
   [[nodiscard]] admin::Steering* steering() override { return needs_.steering; }

@@ -70,17 +70,17 @@ Result<std::string> ClusterSteering::remove(std::string_view name, bool to_one) 
     return fail(refuse({RemovalRefusal::Reason::kNoMember, std::string(name)}));
   }
   const membership::Removal removal{node->id, to_one};
-  if (const auto refusal = judge(removal, *known->state, known->peers)) {
+  const Instant now = needs_.clock.now();
+  std::erase_if(removing_, [&](const auto& one) { return now >= one.second; });
+  // The requests that are still on their way to the meta leader count as granted.
+  membership::State expected = *known->state;
+  for (membership::Node& other : expected.nodes) {
+    other.is_retiring = other.is_retiring || (other.id != node->id && removing_.contains(other.id));
+  }
+  if (const auto refusal = judge(removal, expected, known->peers)) {
     return fail(refuse(*refusal));
   }
-  // A node carries one request to the meta leader, so a second would take the place of the first.
-  const Instant now = needs_.clock.now();
-  if (const membership::Node* other = known->state->find(removing_);
-      other != nullptr && other != node && !node->is_retiring && now < removing_until_) {
-    return fail(refuse({RemovalRefusal::Reason::kBusy, other->address}));
-  }
-  removing_ = node->id;
-  removing_until_ = now + membership::Membership::kRemovalPatience;
+  removing_[node->id] = now + membership::Membership::kRemovalPatience;
   needs_.view.ask_for(removal);
   return node->address;
 }

@@ -8,6 +8,7 @@
 #include <array>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -63,8 +64,7 @@ class ClusterSteering final : public admin::Steering {
   const Needs needs_;
   std::array<Metric*, membership::RemovalRefusal::kReasons> refusals_{};
   Metric& rebalancing_;
-  NodeId removing_;  // This node asks for that one's removal until the following time.
-  Instant removing_until_ = Instant::min();
+  std::map<NodeId, Instant> removing_;  // This node asks for each removal until that time.
   shard_server::Rebalancer rebalancer_;
   std::uint64_t noted_ = 0;  // The rebalance that the fronts know of.
   records::Rebalancing told_;

@@ -7,6 +7,7 @@
 
 #include "base/encoding/hex.h"
 #include "cluster/membership/plan.h"
+#include "cluster/membership/spread/progress.h"
 #include "cluster/membership/votes.h"
 
 namespace godwit::node {
@@ -41,6 +42,9 @@ admin::ClusterReplicas describe_replicas(const membership::Report& report) {
   admin::ClusterReplicas replicas{.copied_bytes = report.copied_bytes};
   for (std::uint32_t group = 0; group < report.replicas.size(); ++group) {
     const Condition condition = report.replicas[group];
+    if (condition == Condition::kAbsent) {
+      continue;
+    }
     ++(condition == Condition::kVotes     ? replicas.voting
        : condition == Condition::kFollows ? replicas.following
        : condition == Condition::kMissing ? replicas.missing
@@ -87,6 +91,53 @@ void describe_member(const ClusterKnowledge& facts, const membership::Node& node
   if (const membership::Report* report = report_of(*facts.state, facts.peers, node)) {
     one.zone = unless_empty(report->zone);
     one.replicas = describe_replicas(*report);
+  }
+}
+
+char letter_of(membership::Condition condition) {
+  switch (condition) {
+    case membership::Condition::kVotes:
+      return 'v';
+    case membership::Condition::kFollows:
+      return 'f';
+    case membership::Condition::kMissing:
+      return '!';
+    case membership::Condition::kLearns:
+    case membership::Condition::kReceives:
+    case membership::Condition::kAbsent:  // The node has yet to learn of its new replica.
+      break;
+  }
+  return 'c';
+}
+
+void describe_placement(const ClusterKnowledge& facts, admin::MemberFacts& one) {
+  const membership::Node* node = facts.state->find(one.address);
+  one.shards.assign(facts.shards.size(), '.');
+  if (node == nullptr) {
+    return;
+  }
+  one.replicas_to_move = replicas_to_move_from(*facts.state, node->id);
+  one.zone = one.zone ? one.zone : unless_empty(node->zone);
+  const membership::Report* report = report_of(*facts.state, facts.peers, *node);
+  for (std::size_t index = 0; index < facts.shards.size(); ++index) {
+    const raft::GroupId group = shard_server::group_of(ShardId(static_cast<std::uint16_t>(index)));
+    if (facts.state->replica_on(group, node->id) == raft::ReplicaId()) {
+      continue;
+    }
+    ++one.replicas_held;
+    const char letter = report != nullptr ? letter_of(report->replicas.at(group.value())) : '?';
+    one.shards[index] = letter == 'v' && facts.shards[index].leader == node->id ? 'L' : letter;
+  }
+}
+
+void describe_copies(const ClusterKnowledge& facts, admin::ClusterFacts& page) {
+  const membership::State& state = *facts.state;
+  page.is_spread = state.is_spread();
+  page.copies = page.is_spread ? membership::kVoters : state.nodes.size();
+  page.failures_tolerated = failures_tolerated(state, facts.peers);
+  page.replicas_to_move = replicas_to_move(state);
+  for (admin::MemberFacts& one : page.nodes) {
+    describe_placement(facts, one);
   }
 }
 
@@ -144,21 +195,18 @@ std::vector<ShardVotes> votes_of_shards(shard_server::ShardServer& server) {
     return all;
   }
   const membership::Record& record = server.members().membership().record();
-  if (server.shards().identity().is_edge) {
-    for (const shard_server::KnownShard& known : std::as_const(server).shards().known()) {
-      all.push_back({record.state->placement.at(shard_server::group_of(known.id()).value()),
-                     server.is_ready() || server.shards().leader_of(known.id())});
-    }
-    return all;
-  }
-  for (const shard_server::LocalShard& local : server.shards()) {
-    const raft::GroupId group = shard_server::group_of(local.id);
-    const raft::Configuration& own = server.shards().core(local.id).configuration();
+  shard_server::LocalShards& shards = server.shards();
+  for (const shard_server::KnownShard& known : std::as_const(shards).known()) {
+    const ShardId id = known.id();
+    const raft::GroupId group = shard_server::group_of(id);
     // A shard without a majority cannot follow the placement, and a new replica knows only that.
-    const bool knows = own.is_member(record.state->replica_on(group, record.node));
+    const bool knows = shards.holds(id) && shards.core(id).configuration().is_member(
+                                               record.state->replica_on(group, record.node));
+    const auto leader = shards.leadership(id) != nullptr ? record.node : shards.leader_of(id);
     // A node is ready during a hand-over, which is no outage.
-    all.push_back({knows ? own : record.state->placement.at(group.value()),
-                   server.is_ready() || local.leadership || server.shards().leader_of(local.id)});
+    all.push_back(
+        {knows ? shards.core(id).configuration() : record.state->placement.at(group.value()),
+         server.is_ready() || leader.has_value(), leader});
   }
   return all;
 }
@@ -253,7 +301,8 @@ admin::ClusterFacts describe_cluster(const ClusterKnowledge& facts, Instant now)
   admin::ClusterFacts page{.nodes = list_nodes(facts),
                            .version = facts.state ? facts.state->version : 0,
                            .level = facts.state ? facts.state->level() : 0,
-                           .outage = outage_of(facts, now)};
+                           .outage = outage_of(facts, now),
+                           .copies = 0};
   for (admin::MemberFacts& one : page.nodes) {
     const membership::Peer& peer = peer_at(facts.peers, one.address);
     if (!facts.state || (peer.contact == membership::Contact::kReports &&
@@ -262,6 +311,9 @@ admin::ClusterFacts describe_cluster(const ClusterKnowledge& facts, Instant now)
     } else {
       describe_member(facts, *facts.state->find(one.address), now, one);
     }
+  }
+  if (facts.state) {
+    describe_copies(facts, page);
   }
   page.edge_nodes = describe_edges(facts, page.nodes.empty() ? 0 : page.nodes.back().node, now);
   if (facts.state && page.level < membership::kScaleLevel &&
@@ -301,8 +353,8 @@ std::optional<membership::Report> ClusterView::exchange(shard_server::ShardServe
   const std::lock_guard lock(mutex_);
   snapshot_ = snapshot;
   shard_server.set_load({clients_, lacks_space_, rebalancing_});
-  if (const auto removal = std::exchange(removal_, std::nullopt)) {
-    members.ask_for(*removal);
+  for (const auto& [node, removal] : std::exchange(removals_, {})) {
+    members.ask_for(removal);
   }
   if (needs_level_.exchange(false)) {
     members.ask_for_level();
@@ -343,7 +395,7 @@ std::shared_ptr<const ClusterView::Snapshot> ClusterView::snapshot() const {
 
 void ClusterView::ask_for(const membership::Removal& removal) {
   const std::lock_guard lock(mutex_);
-  removal_ = removal;
+  removals_[removal.node] = removal;
 }
 
 void ClusterView::set_rebalancing(records::Rebalancing rebalancing) {

@@ -5,6 +5,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -21,6 +22,7 @@ namespace godwit::node {
 struct ShardVotes {
   raft::Configuration configuration;
   bool is_led = false;
+  std::optional<NodeId> leader = {};
 };
 
 // ClusterKnowledge holds this node's view of the cluster. The references last for one call.
@@ -93,7 +95,7 @@ class ClusterView {
 
   mutable std::mutex mutex_;  // Guards the following fields.
   std::shared_ptr<const Snapshot> snapshot_ = std::make_shared<Snapshot>();
-  std::optional<membership::Removal> removal_;
+  std::map<NodeId, membership::Removal> removals_;
   records::Rebalancing rebalancing_;
   std::string successor_;  // Only the shard server's thread writes it, and may read it unguarded.
 };

@@ -1,9 +1,12 @@
 #include "broker/node/shards/membership_log.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
 #include "broker/shard_server/server/local_shards.h"
+#include "cluster/membership/spread/progress.h"
 
 namespace godwit::node {
 
@@ -47,13 +50,19 @@ void MembershipLog::changed(const membership::Record& record) {
   if (former.state) {
     compare(*former.state, record.state.value());
     compare_edges(*former.state, *record.state);
+    if (record.state->is_spread()) {
+      compare_rings(*former.state, *record.state);
+      compare_replicas(*former.state, *record.state);
+    }
   } else if (is_edge(record.node)) {
     log_.info("edge_admitted", {{"id", std::to_string(record.node.value())}});
   } else if (record.state && record.node.value() <= record.state->founders) {
     log_.info("cluster_formed", {{"nodes", std::to_string(record.state->nodes.size())}});
   } else if (record.state) {
     log_.info("node_admitted", {{"id", std::to_string(record.node.value())},
-                                {"detail", "this node copies all shards from the others"}});
+                                {"detail", record.state->is_spread()
+                                               ? "this node gets its share of the shards"
+                                               : "this node copies all shards from the others"}});
   }
 }
 
@@ -94,6 +103,54 @@ void MembershipLog::compare(const membership::State& former, const membership::S
   }
 }
 
+void MembershipLog::compare_rings(const membership::State& former,
+                                  const membership::State& state) const {
+  if (!former.is_spread()) {
+    log_.warn("cluster_spread", {{"detail", "each shard has three copies from now on"}});
+    return;
+  }
+  for (const membership::Node& node : state.nodes) {
+    if (former.is_in_ring(node.id) && !state.is_in_ring(node.id) && !node.is_retiring) {
+      log_.warn("node_given_up",
+                {{"address", node.address},
+                 {"detail",
+                  "it has been away for cluster.recopy_after_seconds, so other nodes get its "
+                  "replicas. Start it, or use `godwit cluster remove`"}});
+    }
+  }
+}
+
+void MembershipLog::compare_replicas(const membership::State& former,
+                                     const membership::State& state) const {
+  std::vector<std::string> added;
+  std::vector<std::string> dropped;
+  for (std::uint32_t index = 0; index < state.placement.size(); ++index) {
+    const raft::GroupId group(index);
+    const bool had = former.replica_on(group, record_.node) != raft::ReplicaId();
+    if (had != (state.replica_on(group, record_.node) != raft::ReplicaId())) {
+      (had ? dropped : added)
+          .push_back(group == membership::kMetaGroup
+                         ? "meta"
+                         : std::to_string(shard_server::shard_of(group).value()));
+    }
+  }
+  const std::size_t before = replicas_to_move(former);
+  const std::size_t left = replicas_to_move(state);
+  if (before == 0 && left > 0) {
+    log_.info("moves_started", {{"replicas", std::to_string(left)}});
+  }
+  if (!added.empty()) {
+    log_.info("replicas_added", {{"shards", fmt::to_string(fmt::join(added, ","))}});
+  }
+  if (!dropped.empty()) {
+    log_.info("replicas_dropped", {{"shards", fmt::to_string(fmt::join(dropped, ","))}});
+  }
+  if (before > 0 && left == 0) {
+    log_.info("moves_finished",
+              {{"replicas_here", std::to_string(state.replicas_of(record_.node))}});
+  }
+}
+
 void MembershipLog::compare_edges(const membership::State& former,
                                   const membership::State& state) const {
   for (const membership::Node& edge : former.edges) {
@@ -124,7 +181,8 @@ void MembershipLog::look(const std::optional<membership::Wait>& wait, Instant no
 void MembershipLog::look(const membership::Report& own, Instant now) {
   const auto whole = std::ranges::count_if(own.replicas, membership::is_whole);
   const auto missing = std::ranges::count(own.replicas, Condition::kMissing);
-  const auto copying = std::ssize(own.replicas) - whole - missing;
+  const auto due = std::ssize(own.replicas) - std::ranges::count(own.replicas, Condition::kAbsent);
+  const auto copying = due - whole - missing;
   if (!copy_ && copying > 0) {
     copy_ = {now, now + kProgressInterval, own.copied_bytes};
     log_.info("copy_started", {{"replicas", std::to_string(copying)}});
@@ -143,7 +201,7 @@ void MembershipLog::look(const membership::Report& own, Instant now) {
   const auto voting = std::ranges::count(own.replicas, Condition::kVotes);
   log_.info("copy_progress", {{"whole", std::to_string(whole)},
                               {"voting", std::to_string(voting)},
-                              {"replicas", std::to_string(own.replicas.size())},
+                              {"replicas", std::to_string(due)},
                               {"bytes", bytes},
                               {"seconds", seconds}});
 }

@@ -40,6 +40,8 @@ class MembershipLog {
     std::uint64_t bytes_before = 0;
   };
 
+  void compare_rings(const membership::State& former, const membership::State& state) const;
+  void compare_replicas(const membership::State& former, const membership::State& state) const;
   void compare_edges(const membership::State& former, const membership::State& state) const;
   void compare(const membership::State& former, const membership::State& state) const;
 

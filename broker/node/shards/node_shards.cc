@@ -60,20 +60,6 @@ shard_server::ServerIdentity make_identity(const ShardStore& store, std::uint16_
   return identity;
 }
 
-// Returns what this node reports as its progress at the start (old_copy_watch.h). A replica that is
-// being renewed has fewer entries than the node once had, and yet is no old copy. The
-// result is then higher than any count.
-std::uint64_t entries_in(const std::vector<FoundReplica>& replicas) {
-  std::uint64_t entries = 0;
-  for (const FoundReplica& one : replicas) {
-    if (!one.recovered.applied.configuration.is_member(one.id)) {
-      return UINT64_MAX;
-    }
-    entries += replica::end_of(one.recovered).index.value();
-  }
-  return entries;
-}
-
 // Calls `job` with every number below `count`, on as many threads as there are processors. Reading
 // a shard is slow (a million sessions take seconds), and shards are read independently.
 void on_all_processors(const os::CgroupLimits& cgroup, std::size_t count,
@@ -193,10 +179,11 @@ Result<void, Problems> NodeShards::start_member(const std::vector<FoundReplica>&
   }
   membership_log_.start(member.record, member.self.has_remains);
   if (member.record.state) {
+    is_spread_ = member.record.state->is_spread();
     membership_log_.found(member.replicas);
     membership_log_.found(shards);
   }
-  entries_at_start_ = entries_in(shards);
+  at_start_ = shard_server::progress_at_start(member.record, shards);
   return {};
 }
 
@@ -274,7 +261,9 @@ void NodeShards::introduce(front::Front& front) {
 
 std::size_t NodeShards::retained_bytes() {
   std::size_t bytes = 0;
+  std::size_t held = 0;
   for (const shard_server::LocalShard& local : shard_server_.shards()) {
+    ++held;
     const auto read =
         local.replica->shard().for_each_retained([&](records::ShardTime, ByteView record) {
           bytes += sizeof(mqtt::Message) + records::whole_size(record);
@@ -283,7 +272,8 @@ std::size_t NodeShards::retained_bytes() {
       fail_with(read.error().text);
     }
   }
-  return bytes;
+  // The fronts also get those of the shards without a replica here, which have about as many.
+  return bytes * store_.shard_count() / std::max<std::size_t>(held, 1);
 }
 
 Result<void, Problems> NodeShards::listen(const config::ClusterConfig& config,
@@ -296,7 +286,7 @@ Result<void, Problems> NodeShards::listen(const config::ClusterConfig& config,
                              .process = identity_.process.bytes,
                              .directory = disk != nullptr ? disk->directory() : "",
                              .shard_count = store_.shard_count(),
-                             .entries_at_start = entries_at_start_};
+                             .at_start = at_start_};
   auto peers = NodePeers::listen(config, certificate, self, {*this, sink});
   if (!peers) {
     return fail(std::move(peers.error()));

@@ -87,6 +87,8 @@ class NodeShards final : private CommitReceiver,
     return readiness_.load(std::memory_order_relaxed);
   }
   [[nodiscard]] bool is_on_edge() const { return identity_.is_edge; }
+  // Returns whether the stored state gives each shard three copies. Thread: any.
+  [[nodiscard]] bool is_spread() const { return is_spread_; }
   // Returns null for a node that is alone.
   [[nodiscard]] NodePeers* peers() { return peers_.get(); }
   [[nodiscard]] ClusterView& cluster() { return cluster_; }
@@ -158,9 +160,10 @@ class NodeShards final : private CommitReceiver,
   std::atomic<std::size_t> peer_events_waiting_ = 0;
   std::atomic<admin::Readiness> readiness_ = admin::Readiness::kReady;
   std::atomic<bool> is_over_ = false;  // The stopping shard server has finished all its work.
+  std::atomic<bool> is_spread_ = false;
   ClusterView cluster_;
   MembershipLog membership_log_;
-  std::uint64_t entries_at_start_ = 0;
+  shard_server::StoredProgress at_start_;
   bool is_leaving_ = false;           // Only the shard server's thread uses it.
   std::unique_ptr<NodePeers> peers_;  // Null if this node is alone.
 };

@@ -265,6 +265,7 @@ void NodeShards::follow(const shard_server::Acquaintances& known) {
     // A supervisor restarts a process after this failure, but not after kExitUsage.
     std::_Exit(is_leaving_ ? os::kExitOk : os::kExitFailure);
   }
+  is_spread_ = record.state && record.state->is_spread();
   membership_log_.changed(record);
   peers_->follow(known);
   cluster_.hurry();

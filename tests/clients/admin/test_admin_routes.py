@@ -343,7 +343,8 @@ class ThreeNodes(Tour, AdminOfCluster):
         self.admin.call("POST", "/cluster/rebalance", rate=0)
         self.assertFalse(self.admin.call("POST", "/cluster/raise-level")["raised"])
         self.admin.call("POST", "/cluster/remove", name=self.away[0], to_one=True)
-        self.assertEqual(self.admin.routes() - self.admin.used, set())
+        # test_admin_spread.py uses the last route, after which this removal would be refused.
+        self.assertEqual(self.admin.routes() - self.admin.used, {("POST", "/cluster/copies")})
 
     def test_nodes_that_were_away_or_join_get_users_and_bans(self):
         self.begin(count=4)

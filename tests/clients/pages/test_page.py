@@ -23,6 +23,19 @@ class PageOfClusterTest(WithPage, AdminOfCluster):
         self.page.expect("The promise holds, and 1 node may fail")
         self.page.expect(edge.address, "up", within="[aria-label='Edge nodes']")
 
+    def test_a_spread_cluster_is_a_map_of_its_shards(self):
+        nodes = self.make_steered(6, **{"storage.shards": 16})
+        self.start(*nodes)
+        self.wait_until_settled(*nodes)
+        self.open_page(nodes[0].ports.http, self.tokens["look"], "")
+        page = self.page
+        page.expect("The promise holds, and 1 node may fail", "No replica is to move")
+        page.wait(lambda: [page.count(f".map .{one}") for one in ("leads", "votes")] == [16, 32], "three copies")
+        nodes[5].kill()
+        page.expect("no further node may fail")
+        page.wait(lambda: page.count(".map .lacks"), "the replicas of the silent node")
+        self.inspect("overview-spread")
+
     def test_the_overview_follows_the_load_and_the_loss_of_nodes(self):
         self.begin()
         page, (first, second, third) = self.page, self.nodes

@@ -76,7 +76,9 @@ TEST_F(HandlersTest, version_is_json) {
 TEST_F(HandlersTest, cluster_lists_all_nodes_and_has_null_for_what_is_not_known) {
   EXPECT_EQ(get("/cluster").body,
             "{\"nodes\":[],\"version\":0,\"level\":0,\"rebalancing\":false,\"waits_for\":null,"
-            "\"outage\":null,\"available_level\":null,\"role\":\"storage\",\"edge_nodes\":[]}\n");
+            "\"outage\":null,\"available_level\":null,\"role\":\"storage\",\"edge_nodes\":[],"
+            R"("copies":1,"is_spread":false,"failures_tolerated":null,"replicas_to_move":0})"
+            "\n");
   operations_.page.nodes = {{.node = 2,
                              .address = "mq-2.example:7000",
                              .state = "up",
@@ -86,9 +88,11 @@ TEST_F(HandlersTest, cluster_lists_all_nodes_and_has_null_for_what_is_not_known)
   EXPECT_EQ(get("/cluster").body,
             R"({"nodes":[{"node":2,"address":"mq-2.example:7000","id":null,"disk":null,)"
             R"("state":"up","reaches":[1,3],"clients":5,"shards_led":21,"zone":null,)"
-            R"("moves_clients":false,"replicas":null}],)"
+            R"("moves_clients":false,"replicas":null,)"
+            R"("replicas_held":0,"replicas_to_move":0,"shards":""}],)"
             R"("version":0,"level":0,"rebalancing":false,"waits_for":null,"outage":null,)"
-            R"("available_level":null,"role":"storage","edge_nodes":[]})"
+            R"("available_level":null,"role":"storage","edge_nodes":[],)"
+            R"("copies":1,"is_spread":false,"failures_tolerated":null,"replicas_to_move":0})"
             "\n");
 }
 
@@ -103,9 +107,12 @@ TEST_F(HandlersTest, cluster_shows_ids_disks_copies_and_what_it_waits_for) {
             R"({"nodes":[{"node":3,"address":"c:1","id":4,"disk":"ab","state":"","reaches":[],)"
             R"("clients":0,"shards_led":0,"zone":null,"moves_clients":false,)"
             R"("replicas":{"voting":5,"following":0,"copying":59,"missing":1,)"
-            R"("receiving":[7,9],"copied_bytes":1000}}],"version":2,"level":0,"rebalancing":false,)"
+            R"("receiving":[7,9],"copied_bytes":1000},)"
+            R"("replicas_held":0,"replicas_to_move":0,"shards":""}],)"
+            R"("version":2,"level":0,"rebalancing":false,)"
             R"("waits_for":{"reason":"silent","address":"b:1","detail":"Start it."},"outage":null,)"
-            R"("available_level":null,"role":"storage","edge_nodes":[]})"
+            R"("available_level":null,"role":"storage","edge_nodes":[],)"
+            R"("copies":1,"is_spread":false,"failures_tolerated":null,"replicas_to_move":0})"
             "\n");
 }
 

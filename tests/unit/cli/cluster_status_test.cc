@@ -148,6 +148,25 @@ TEST(ClusterStatus, finds_an_outage_in_the_page_of_the_second_release) {
   EXPECT_THAT(cluster_table(page).value(), testing::HasSubstr("19 shards have no leader"));
 }
 
+TEST(ClusterStatus, shows_the_copies_and_moves_of_a_spread_cluster) {
+  const char* page = R"({"is_spread": true, "failures_tolerated": 0, "replicas_to_move": 2,
+      "nodes": [{"address": "a:1", "state": "up", "replicas_held": 3, "shards": "L.v.....c"},
+                {"address": "b:1", "state": "down", "shards": "."}]})";
+  const std::string text = cluster_table(page, true).value();
+  EXPECT_THAT(text, testing::HasSubstr("No node may fail now.\nReplicas still to move: 2.\n"));
+  EXPECT_THAT(text, testing::HasSubstr("b:1 is down, and has no shards."));
+  EXPECT_THAT(text, testing::HasSubstr("L.v.....  c\n"));
+}
+
+TEST(MoveEstimate, follows_the_pace_so_far_also_when_moves_are_added) {
+  MoveEstimate estimate;
+  const auto at = [](int seconds) { return Instant(std::chrono::seconds(seconds)); };
+  EXPECT_EQ(estimate.after(10, at(0)), "0 of 10 replicas have moved.");
+  EXPECT_EQ(estimate.after(8, at(10)), "2 of 10 replicas have moved; about 40 s to go.");
+  EXPECT_EQ(estimate.after(8, at(15)), "2 of 10 replicas have moved; about 40 s to go.");
+  EXPECT_EQ(estimate.after(18, at(20)), "2 of 20 replicas have moved; about 3 min to go.");
+}
+
 TEST(ClusterRebalance, says_where_the_clients_went) {
   using testing::HasSubstr;
   EXPECT_THAT(why_uneven({9, 0, 0}, {9, 0, 0}), HasSubstr("came back to the same node"));

@@ -167,6 +167,7 @@ TEST_F(ClusterViewTest, others_have_space_only_if_they_are_a_majority_that_runs)
 }
 
 TEST_F(ClusterViewTest, counts_shards_without_a_leader_and_names_the_nodes_of_a_lost_majority) {
+  state_->placement.resize(3, state_->placement.front());
   const auto outage = [&](bool is_led) {
     const raft::Configuration& voters = state_->placement.front();
     return describe_cluster(

@@ -1,10 +1,9 @@
-// These routes list clients, sessions, subscribers, shared groups and queues. A storage node has a
-// replica of every shard, so only connections have to be asked of other nodes.
+// These routes list clients, sessions, subscribers, shared groups and queues.
 #include <algorithm>
 #include <map>
 
 #include "broker/admin/agent/scans.h"
-#include "broker/admin/api/routes/lookup.h"
+#include "broker/admin/api/shard_reader.h"
 
 namespace godwit::admin {
 
@@ -13,25 +12,6 @@ struct ListCursor {
   Position position;
 };
 GODWIT_FIELDS(ListCursor, node, position);
-
-struct SubscriberFacts {
-  std::string client_id;
-  bool connected = false;
-  std::string filter;
-  std::uint8_t qos = 0;
-};
-GODWIT_FIELDS(SubscriberFacts, client_id, connected, filter, qos);
-
-struct GroupFacts {
-  std::string filter;
-  std::uint64_t members = 0;
-  std::uint64_t connected = 0;
-  std::uint64_t waiting_messages = 0;
-  std::uint64_t waiting_bytes = 0;
-  std::vector<std::string> first_members;
-};
-GODWIT_FIELDS(GroupFacts, filter, members, connected, waiting_messages, waiting_bytes,
-              first_members);
 
 namespace {
 
@@ -76,160 +56,165 @@ Outcome<Page<session::ConnectionFacts>> list_clients(const Call& call) {
   return page;
 }
 
-// Makes a page of what `add` takes from the sessions on this node.
-template <class Item, class Add>
-Outcome<Page<Item>> scan_page(const Call& call, Scan scan, const Add& add) {
+// Makes a page from the first `parts` parts. The cursor names the node whose slots it counts.
+template <class Item, class Question>
+Outcome<Page<Item>> scan_page(const Call& call, ShardReader& shards, std::uint32_t parts,
+                              Question question) {
   const auto cursor = call.cursor_as<ListCursor>();
   if (!cursor) {
     return fail(cursor.error());
   }
-  if (!cursor->node.empty() && cursor->node != call.own_name()) {
+  if (!shards.is_spread() && !cursor->node.empty() && cursor->node != call.own_name()) {
     return fail(Problem{kGone, "The node that has begun this list is no member. Begin again.",
                         cursor->node});
   }
   Page<Item> page;
-  PageRoom room(call.number("limit"));
-  scan.from = cursor->position;
-  scan.room = &room;
-  const auto next =
-      run_scan(call.host(), call.visits(), scan,
-               [&](const session::SessionView& one) { return add(one, page.items, room); });
-  if (!next) {
-    return fail(next.error());
-  }
-  if (*next) {
-    page.next = cursor_for(ListCursor{call.own_name(), **next});
+  PageRest& rest = question.rest;
+  rest = {cursor->position, call.number("limit"), PageRoom::kBytesMax};
+  shards.prefer(rest.from.slot > 0 ? cursor->node : "");
+  const Instant until = call.host().now() + kPageTime;
+  for (Duration left = kPageTime; rest.from.part < parts; left = until - call.host().now()) {
+    if (rest.items == 0 || rest.bytes == 0 || left <= Duration() || call.visits().is_stopping()) {
+      page.next = cursor_for(ListCursor{shards.source(), rest.from});
+      break;
+    }
+    rest.microseconds = static_cast<std::uint32_t>(left / std::chrono::microseconds(1));
+    auto listed = shards.ask(rest.from.part, question);
+    if (!listed) {
+      return fail(listed.error());
+    }
+    if (listed->repeats) {
+      page.missing.push_back(
+          {cursor->node, "It cannot continue shard " + std::to_string(rest.from.part) +
+                             ", so the list begins that shard again and repeats some items."});
+    }
+    // A part that has more ends the page.
+    rest = {listed->next.value_or(Position{call.host().shape().process, rest.from.part + 1}),
+            rest.items - std::min<std::uint64_t>(rest.items, listed->items.size()),
+            listed->next ? 0 : listed->bytes_left};
+    std::ranges::move(listed->items, std::back_inserter(page.items));
   }
   call.note_if_behind(page.missing);
   return page;
 }
 
 Outcome<Page<session::SessionFacts>> list_sessions(const Call& call) {
-  const Selection selection = selection_of(call);
-  const std::string state = call.text("state");
-  const std::vector<Member> members = call.host().members();
-  return scan_page<session::SessionFacts>(
-      call, {.where = Scan::Where::kShards, .sieve = {.is_connected = state == "connected"}},
-      [&](const session::SessionView& view, auto& items, PageRoom& room) -> std::size_t {
-        if (!is_selected(view, selection) || (state == "absent" && view.is_connected())) {
-          return 0;
-        }
-        name_node(items.emplace_back(view.facts()), members);
-        room.take(view.client_id().size() + view.user().size());
-        return 1;
-      });
-}
-
-// The subscriptions of one session stay on one page, which may thus have more than `limit` items.
-template <class Fits>
-Outcome<Page<SubscriberFacts>> list_subscribers_by(const Call& call, const std::string& topic,
-                                                   const Fits& fits) {
-  return scan_page<SubscriberFacts>(
-      call, {.where = Scan::Where::kStates, .sieve = {.has_shares = true}, .topic = topic},
-      [&](const session::SessionView& view, auto& items, PageRoom& room) {
-        const auto all =
-            view.holds_state() ? view.subscriptions() : std::vector<session::SubscriptionFacts>();
-        for (const session::SubscriptionFacts& one : all) {
-          if (fits(mqtt::TopicFilter::from_checked(one.filter))) {
-            items.push_back(
-                {std::string(view.client_id()), view.is_connected(), one.filter, one.qos});
-            room.take(view.client_id().size() + one.filter.size());
-          }
-        }
-        return all.size();
-      });
+  ShardReader shards(call);
+  return scan_page<session::SessionFacts>(call, shards, call.host().shape().shard_count,
+                                          SessionsQuestion{selection_of(call), call.text("state")});
 }
 
 Outcome<Page<SubscriberFacts>> list_subscribers(const Call& call) {
-  const std::string topic = call.text("topic");
-  return list_subscribers_by(call, topic, [&](mqtt::TopicFilter filter) {
-    return mqtt::matches(filter, mqtt::TopicName::from_checked(topic));
-  });
+  ShardReader shards(call);
+  return scan_page<SubscriberFacts>(call, shards, shards.parts_with_state(),
+                                    SubscribersQuestion{call.text("topic"), call.text("filter")});
 }
 
 Outcome<Page<SubscriberFacts>> list_members(const Call& call) {
-  const std::string group = call.text("filter");
-  if (!mqtt::TopicFilter::from_checked(group).is_shared()) {
+  if (!mqtt::TopicFilter::from_checked(call.text("filter")).is_shared()) {
     return problem(kInvalid, "`filter` must begin with $share/ and the name of the group.");
   }
-  return list_subscribers_by(call, {},
-                             [&](mqtt::TopicFilter filter) { return filter.text() == group; });
+  return list_subscribers(call);
 }
 
-// Adds what waits in the group's shard, and in its home on a node that is alone.
-Outcome<void> count_waiting(const Call& call, GroupFacts& group) {
-  const HostShape& shape = call.host().shape();
-  const auto count = [&](session::SessionDirectory& directory) {
-    const session::QueueFacts waiting = directory.waiting_in(call.visits().hash_of(group.filter));
-    group.waiting_messages += waiting.messages;
-    group.waiting_bytes += waiting.bytes;
-  };
-  Outcome<void> visited = call.visits().part(call.visits().shard_of(group.filter).value(), count);
-  for (std::uint32_t part = shape.shard_count;
-       visited && !shape.is_clustered && part < call.visits().part_count(); ++part) {
-    visited = call.visits().part(part, count);
+// Calls `take` with the reply of each of the first `parts` parts.
+template <class Question, class Merge>
+Outcome<void> ask_parts(const Call& call, ShardReader& shards, std::uint32_t parts,
+                        const Question& question, const Merge& take) {
+  const Instant until = call.host().now() + kWholeScanTime;
+  for (std::uint32_t part = 0; part < parts; ++part) {
+    if (call.host().now() >= until || call.visits().is_stopping()) {
+      return problem(kUnavailable, "The node is too busy to read all sessions. Try again.");
+    }
+    auto reply = shards.ask(part, question);
+    if (!reply) {
+      return fail(reply.error());
+    }
+    take(*reply);
   }
-  return visited;
+  return {};
+}
+
+// Adds what waits in the shard of each group, and in its home on a node that is alone.
+Outcome<void> count_waiting(const Call& call, ShardReader& shards,
+                            std::vector<GroupFacts>& groups) {
+  std::map<std::uint32_t, std::vector<GroupFacts*>> by_part;
+  for (GroupFacts& group : groups) {
+    by_part[call.visits().shard_of(group.filter).value()].push_back(&group);
+    for (std::uint32_t part = call.host().shape().shard_count; part < shards.parts_with_state();
+         ++part) {
+      by_part[part].push_back(&group);
+    }
+  }
+  for (const auto& [part, some] : by_part) {
+    WaitingQuestion question;
+    for (const GroupFacts* group : some) {
+      question.groups.push_back(call.visits().hash_of(group->filter));
+    }
+    const auto waiting = shards.ask(part, question);
+    if (!waiting) {
+      return fail(waiting.error());
+    }
+    for (std::size_t index = 0; index < std::min(some.size(), waiting->size()); ++index) {
+      some[index]->waiting_messages += (*waiting)[index].messages;
+      some[index]->waiting_bytes += (*waiting)[index].bytes;
+    }
+  }
+  return {};
 }
 
 Outcome<Page<GroupFacts>> list_groups(const Call& call) {
-  constexpr std::size_t kFirstMembers = 5;
-  const auto after = call.cursor();
-  if (!after) {
-    return fail(after.error());
+  const auto last = call.cursor();
+  if (!last) {
+    return fail(last.error());
   }
-  // The map keeps only the groups of this page, and one more. A group that has left it never
-  // returns, because the last name only falls.
-  const std::size_t limit = call.number("limit");
+  // The map keeps only the groups of this page, and one more.
+  const GroupsQuestion question{*last, call.number("limit")};
   std::map<std::string, GroupFacts> groups;
-  Scan scan{.where = Scan::Where::kStates, .time = kWholeScanTime, .sieve = {.has_shares = true}};
-  const auto scanned = run_scan(call.host(), call.visits(), scan, [&](const auto& view) {
-    const auto all =
-        view.holds_state() ? view.subscriptions() : std::vector<session::SubscriptionFacts>();
-    for (const session::SubscriptionFacts& one : all) {
-      if (!mqtt::TopicFilter::from_checked(one.filter).is_shared() || one.filter <= *after) {
-        continue;
-      }
+  const auto add = [&](std::vector<GroupFacts>& some) {
+    for (GroupFacts& one : some) {
       GroupFacts& group = groups[one.filter];
-      group.connected += view.is_connected() ? 1 : 0;
-      if (group.members++ < kFirstMembers) {
-        group.first_members.emplace_back(view.client_id());
-      }
-      if (groups.size() > limit + 1) {
+      group.members += one.members;
+      group.connected += one.connected;
+      std::ranges::move(one.first_members, std::back_inserter(group.first_members));
+      group.first_members.resize(std::min(group.first_members.size(), GroupFacts::kFirstMembers));
+      if (groups.size() - 1 > question.limit) {
         groups.erase(std::prev(groups.end()));
       }
     }
-    return all.size();
-  });
-  if (!scanned) {
-    return fail(scanned.error());
+  };
+  ShardReader shards(call);
+  if (auto asked = ask_parts(call, shards, shards.parts_with_state(), question, add); !asked) {
+    return fail(std::move(asked.error()));
   }
   Page<GroupFacts> page;
-  PageRoom room(limit);
+  PageRoom room(question.limit);
   for (auto& [filter, group] : groups) {
     if (room.is_full()) {
       page.next = cursor_for(page.items.back().filter);
       break;
     }
-    group.filter = filter;
-    if (const auto counted = count_waiting(call, group); !counted) {
-      return fail(counted.error());
-    }
     room.take(filter.size());
-    page.items.push_back(std::move(group));
+    page.items.emplace_back(std::move(group)).filter = filter;
   }
   call.note_if_behind(page.missing);
-  return page;
+  return after(count_waiting(call, shards, page.items), page);
 }
 
 template <bool OfConnected>
 Outcome<Page<BacklogFacts>> list_backlogs(const Call& call) {
   const BacklogsQuestion question{call.number("limit"), OfConnected};
-  auto in_shards = largest_backlogs(call.host(), call.visits(), Scan::Where::kShards, question);
-  if (!in_shards) {
-    return fail(in_shards.error());
+  Page<BacklogFacts> page;
+  const auto add = [&](std::vector<BacklogFacts>& some) {
+    std::ranges::move(some, std::back_inserter(page.items));
+    keep_largest(page.items, question.limit);
+  };
+  ShardReader shards(call);
+  if (auto asked =
+          ask_parts(call, shards, call.host().shape().shard_count, QueuesQuestion{question}, add);
+      !asked) {
+    return fail(std::move(asked.error()));
   }
-  Page<BacklogFacts> page{.items = *std::move(in_shards)};
   // In a cluster no front has a queue.
   if (OfConnected || !call.host().shape().is_clustered) {
     auto gathered = call.ask(question);

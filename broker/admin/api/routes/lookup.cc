@@ -1,9 +1,9 @@
 #include "broker/admin/api/routes/lookup.h"
 
-#include <algorithm>
 #include <utility>
 
 #include "broker/admin/agent/scans.h"
+#include "broker/admin/api/shard_reader.h"
 
 namespace godwit::admin {
 
@@ -31,25 +31,14 @@ Outcome<Lookup> look_up(const Call& call, const LookQuestion& question) {
       found.fronts.link_drops.overtaken = reply.link_drops.overtaken;
     }
   }
-  const std::shared_ptr<const AccessState> access = call.host().access();
-  const auto visited = call.visits().part(
-      call.visits().shard_of(question.client_id).value(), [&](session::SessionDirectory& shard) {
-        if (const session::SessionView* view = shard.find(question.client_id)) {
-          found.in_shard = look_at(*view, question, *access->policy);
-        }
-      });
-  if (found.in_shard) {
-    name_node(found.in_shard->session, call.host().members());
+  auto in_shard = ShardReader(call).ask(call.visits().shard_of(question.client_id).value(),
+                                        HoldingQuestion{question});
+  if (!in_shard) {
+    return fail(std::move(in_shard.error()));
   }
+  found.in_shard = *std::move(in_shard);
   call.note_if_behind(found.missing);
-  return after(visited, found);
-}
-
-void name_node(session::SessionFacts& session, const std::vector<Member>& members) {
-  const auto member = std::ranges::find(members, NodeId(session.node_id), &Member::id);
-  if (session.connected && member != members.end()) {
-    session.node = member->name;
-  }
+  return found;
 }
 
 tl::unexpected<Problem> no_such_client(const std::vector<Missing>& missing) {

@@ -1,5 +1,5 @@
 // A Lookup is all that the cluster knows of one client id: its connection from whichever node has
-// it, and its session from this node's replica of the shard.
+// it, and its session from a replica of the shard.
 #pragma once
 
 #include <optional>
@@ -25,9 +25,6 @@ struct Lookup {
 };
 
 [[nodiscard]] Outcome<Lookup> look_up(const Call& call, const LookQuestion& question);
-
-// Sets the field `node` of a session in a shard.
-void name_node(session::SessionFacts& session, const std::vector<Member>& members);
 
 // Returns kNotFound, or kUnavailable if a missing node may have the client.
 [[nodiscard]] tl::unexpected<Problem> no_such_client(const std::vector<Missing>& missing);

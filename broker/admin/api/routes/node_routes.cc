@@ -2,6 +2,7 @@
 // backups.
 #include "base/encoding/edge_ids.h"
 #include "broker/admin/api/call.h"
+#include "broker/admin/api/shard_reader.h"
 #include "broker/admin/cluster_page.h"
 
 namespace godwit::admin {
@@ -135,11 +136,33 @@ Outcome<ClusterFacts> show_cluster(const Call& call) {
 }
 
 Outcome<Page<ShardFacts>> list_shards(const Call& call) {
-  auto all = call.visits().describe_shards();
-  if (!all) {
-    return fail(all.error());
+  auto own = call.visits().describe_shards();
+  if (!own) {
+    return fail(own.error());
   }
-  Page<ShardFacts> page{.items = *std::move(all)};
+  Page<ShardFacts> page{.items = *std::move(own)};
+  const auto lacks = [&](const ShardFacts& one) {
+    return std::ranges::count(page.items, one.shard, &ShardFacts::shard) == 0;
+  };
+  // The table matters most in an outage, so a shard that cannot be read leaves a note.
+  ShardReader shards(call);
+  const Instant until = call.host().now() + kWholeScanTime;
+  for (std::uint16_t shard = 0; shard < call.host().shape().shard_count; ++shard) {
+    if (!lacks({.shard = shard})) {
+      continue;
+    }
+    const Outcome<std::vector<ShardFacts>> some =
+        call.host().now() < until ? shards.ask(shard, TableQuestion()) : std::vector<ShardFacts>();
+    if (some) {
+      std::ranges::copy_if(*some, std::back_inserter(page.items), lacks);
+    }
+    if (lacks({.shard = shard})) {
+      page.missing.push_back(
+          {call.own_name(), some ? "Shard " + std::to_string(shard) + " was not read in time."
+                                 : some.error().detail});
+    }
+  }
+  std::ranges::sort(page.items, {}, &ShardFacts::shard);
   call.note_if_behind(page.missing);
   return page;
 }
@@ -193,9 +216,9 @@ Outcome<LevelRaised> raise_feature_level(const Call& call) {
   const Instant until = call.host().now() + kChangeTime;
   std::optional<std::uint32_t> before;
   LevelRise rise;
-  const auto step = [&](shard::Shard&, records::ShardTime) { rise = call.host().raise_level(); };
+  const auto step = [&] { rise = call.host().raise_level(); };
   do {
-    if (const auto visited = call.visits().shard(ShardId(), step); !visited && !before) {
+    if (const auto visited = call.visits().shard_server(step); !visited && !before) {
       return fail(visited.error());
     }
     before = before.value_or(rise.level);
@@ -210,6 +233,49 @@ Outcome<LevelRaised> raise_feature_level(const Call& call) {
                  "The feature level has begun to rise, and goes on by itself when all members run "
                  "this version. Do not roll back. " +
                      (rise.hindrance.empty() ? "Ask again for the result." : rise.hindrance));
+}
+
+// Returns why the cluster cannot be spread, which is checked before the level rises for good.
+std::string obstacle_to_spread(const ClusterFacts& page) {
+  if (page.version == 0) {
+    return "This node runs alone, or is no member of a cluster yet.";
+  }
+  const auto members = std::ranges::count_if(
+      page.nodes, [](const MemberFacts& node) { return node.id && node.state != "being removed"; });
+  return std::cmp_less(members, kCopies) ? "Three copies need three storage nodes. Add nodes first."
+                                         : "";
+}
+
+Outcome<CopiesSet> set_copies(const Call& call) {
+  if (call.number("copies") != kCopies) {
+    return problem(kInvalid, kOnlyThreeCopies);
+  }
+  auto page = show_cluster(call);
+  const bool was_spread = page && page->is_spread;
+  if (page && !was_spread) {
+    if (const std::string obstacle = obstacle_to_spread(*page); !obstacle.empty()) {
+      return problem(kRefused, "Nothing is changed. " + obstacle);
+    }
+    if (auto raised = raise_feature_level(call); !raised) {
+      raised.error().detail += " The copies stay as they are until this command is repeated.";
+      return fail(std::move(raised.error()));
+    }
+    call.host().ask_for_spread();
+  }
+  for (const Instant until = call.host().now() + kChangeTime; page && !page->is_spread;
+       page = show_cluster(call)) {
+    if (!call.visits().pause(until)) {
+      return problem(kUnconfirmed,
+                     "The cluster has not confirmed three copies. Repeat the command when `godwit "
+                     "cluster status` shows all nodes up.");
+    }
+  }
+  if (!page) {
+    return fail(page.error());
+  }
+  return CopiesSet{kCopies, !was_spread, page->replicas_to_move,
+                   was_spread ? "The cluster keeps three copies of each shard already."
+                              : "The cluster keeps three copies of each shard from now on."};
 }
 
 std::uint64_t first_backup_id_of(const Member& member) {
@@ -379,6 +445,13 @@ std::vector<Route> long_work_routes() {
        .role = Role::kAll,
        .summary = "Raise the feature level, after which no earlier version starts with the data",
        .handler = &kHandler<raise_feature_level>,
+       .needs_storage = true},
+      {.method = "POST",
+       .path = "cluster/copies",
+       .role = Role::kAll,
+       .summary = "Keep three copies of each shard for good, instead of one on every node",
+       .parameters = {{"copies", kNumber, "The number of copies, which must be 3", true}},
+       .handler = &kHandler<set_copies>,
        .needs_storage = true},
       {.method = "POST",
        .path = "backups",

@@ -4,6 +4,7 @@
 #include <array>
 
 #include "broker/admin/api/routes/lookup.h"
+#include "broker/admin/api/shard_reader.h"
 
 namespace godwit::admin {
 namespace {
@@ -11,36 +12,8 @@ namespace {
 using Act = front::Steering::Act;
 using Effect = front::Steering::Effect;
 
-// One entry drops at most this many messages, so that it does not hold up its shard.
-constexpr std::uint32_t kPurgedMessagesMax = 2'048;
 // An attempt is repeated after this time, or as soon as the session has changed.
 constexpr Duration kAttemptTime = std::chrono::milliseconds(500);
-
-// This is what the replica on this node has of the session.
-struct Mark {
-  records::Owned by;  // The session is 0 if there is none.
-  bool is_connected = false;
-  bool has_filter = false;
-  records::QueueSequence next_sequence;  // A clearing spares the messages from here on.
-  std::optional<records::QueueSequence> first_queued;
-  std::vector<records::Ack> read_ahead = {};  // These would clear what an HTTP queue has in flight.
-  bool is_deliverable = false;
-
-  [[nodiscard]] bool exists() const { return by.session != records::SessionNumber(); }
-  friend bool operator==(const Mark&, const Mark&) = default;
-};
-
-std::vector<records::Ack> settling_of(const shard::DurableSession& session,
-                                      records::QueueSequence before) {
-  std::vector<records::Ack> acks;
-  for (const shard::InFlight& one : session.window) {
-    if (one.sequence < before && one.row.state == records::WindowState::kAwaitPuback &&
-        acks.size() < kPurgedMessagesMax) {
-      acks.push_back({records::AckKind::kSettled, one.row.packet_id});
-    }
-  }
-  return acks;
-}
 
 class SessionChange {
  public:
@@ -55,7 +28,7 @@ class SessionChange {
   Outcome<Done> run() {
     Outcome<Mark> mark = read();
     Effect effect = Effect::kNoClient;
-    // A front may know the session a moment before the replica on this node does.
+    // A front may know the session a moment before the replica does.
     while (mark && (effect = ask_fronts(act_, *mark)) == Effect::kLeftToShard && !mark->exists()) {
       if (!call_.visits().pause(until_)) {
         return unconfirmed();
@@ -87,35 +60,17 @@ class SessionChange {
   }
 
   // The mark leaves out the messages that have come since `first`.
-  [[nodiscard]] Outcome<Mark> read(const Mark* first = nullptr) const {
-    Mark mark;
-    const auto visited = call_.visits().shard(shard_, [&](shard::Shard& shard, auto /*now*/) {
-      shard::Sessions& sessions = shard.sessions();
-      const shard::DurableSession* session = sessions.find(TenantId(), client_id_);
-      if (session == nullptr) {
-        return;
-      }
-      mark = {{session->number, session->row.epoch},
-              session->connected(),
-              !filter_.empty() && sessions.subscription(*session, filter_),
-              first != nullptr ? first->next_sequence : session->row.next_sequence};
-      const std::size_t count = act_ == Act::kClearQueue ? 1 : 0;
-      for (const auto& one : session->queue.peek(sessions.store_of(*session), count)) {
-        if (one.sequence < mark.next_sequence) {
-          mark.first_queued = one.sequence;
-        }
-      }
-      if (clears_http_queue()) {
-        mark.read_ahead = settling_of(*session, mark.next_sequence);
-        mark.is_deliverable = session->deliverable();
-      }
-    });
-    return after(visited, mark);
+  [[nodiscard]] Outcome<Mark> read(const Mark* first = nullptr) {
+    MarkQuestion question{client_id_, filter_, act_ == Act::kClearQueue, clears_http_queue()};
+    if (first != nullptr) {
+      question.next_sequence = first->next_sequence;
+    }
+    return shards_.ask(shard_.value(), question);
   }
 
   Effect ask_fronts(Act act, const Mark& mark) {
-    auto gathered = call_.ask(SteerQuestion{static_cast<std::uint8_t>(act), client_id_,
-                                            mark.by.session.value(), filter_});
+    auto gathered = call_.ask(
+        SteerQuestion{static_cast<std::uint8_t>(act), client_id_, mark.by.session, filter_});
     missing_ = std::move(gathered.missing);
     Effect effect = Effect::kNoClient;
     for (const auto& [node, reply] : gathered.replies) {
@@ -167,7 +122,7 @@ class SessionChange {
       return {};
     }
     if (act_ == Act::kUnsubscribe) {
-      call_.host().request(shard_, records::Unsubscribe{mark.by, {filter_}}, until_);
+      call_.host().request(shard_, records::Unsubscribe{mark.by.owned(), {filter_}}, until_);
       return {};
     }
     // A replica of the first release would stop at this command.
@@ -176,7 +131,8 @@ class SessionChange {
     }
     call_.host().request(
         shard_,
-        records::Purge{mark.by, act_ == Act::kEndSession, mark.next_sequence, kPurgedMessagesMax},
+        records::Purge{mark.by.owned(), act_ == Act::kEndSession,
+                       records::QueueSequence(mark.next_sequence), kPurgedMessagesMax},
         until_);
     return {};
   }
@@ -186,7 +142,12 @@ class SessionChange {
   void drop_read_ahead(const Mark& mark) {
     if (!mark.is_connected ||
         (mark.is_deliverable && ask_fronts(Act::kDisconnect, mark) == Effect::kDone)) {
-      call_.host().request(shard_, records::Acks{mark.by, mark.read_ahead}, until_);
+      std::vector<records::Ack> acks;
+      acks.reserve(mark.read_ahead.size());
+      for (const std::uint16_t id : mark.read_ahead) {
+        acks.push_back({records::AckKind::kSettled, mqtt::PacketId(id)});
+      }
+      call_.host().request(shard_, records::Acks{mark.by.owned(), std::move(acks)}, until_);
     }
   }
 
@@ -210,6 +171,7 @@ class SessionChange {
   const std::string filter_;
   const ShardId shard_;
   const Instant until_;
+  ShardReader shards_{call_};
   std::vector<Missing> missing_;
 };
 

@@ -19,7 +19,7 @@ class SampleHistory {
   #before = [];
 
   /** @param {Survey} survey */
-  add({time_ms, nodes: {items: nodes}, shards}) {
+  add({time_ms, nodes: {items: nodes}, shards, unread}) {
     const elapsed_ms = time_ms - (this.samples.at(-1)?.time_ms ?? -Infinity);
     const follows_gap = elapsed_ms <= 0 || elapsed_ms > kGapMs;
     const pairs = follows_gap ? [] : this.#pairs(nodes);
@@ -35,8 +35,8 @@ class SampleHistory {
       rates: pairs.length ? Object.fromEntries(rates) : null,
       stages: new Map(Object.keys(kStages).map((stage) => [stage, this.#grown(pairs, stage)])),
       connections: sum(nodes.map((one) => one.connections)),
-      sessions: sum(shards.map((one) => one.sessions)),
-      queued: sum(shards.map((one) => one.queued_messages)),
+      sessions: unread ? null : sum(shards.map((one) => one.sessions)),
+      queued: unread ? null : sum(shards.map((one) => one.queued_messages)),
       memory: new Map(nodes.map((one) => [one.node, one.memory_bytes])),
     });
   }

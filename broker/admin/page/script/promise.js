@@ -31,19 +31,19 @@ function reserve_of(shard, members) {
 }
 
 /** @type {(survey: Survey) => Verdict} */
-function verdict_of_cluster({shards, members}) {
+function verdict_of_cluster({shards, members, unread, spread}) {
   const reserves = shards.map((shard) => reserve_of(shard, members));
-  const stuck = reserves.filter((one) => one < 0).length;
+  const stuck = reserves.filter((one) => one < 0).length + unread;
   if (stuck > 0 || shards.length === 0) {
     return {
       tone: 'bad',
-      title: `${stuck} of ${counted(shards.length, 'shard')} cannot acknowledge`,
+      title: `${stuck} of ${counted(shards.length + unread, 'shard')} cannot acknowledge`,
       text: 'As this node sees it, they lack a leader or a majority that can store. What cannot ' +
         'be made safe is not acknowledged, so their publishers wait or are refused. What was ' +
         'acknowledged earlier is delivered when a majority is back with its disks.',
     };
   }
-  const reserve = Math.min(...reserves);
+  const reserve = spread?.failures_tolerated ?? Math.min(...reserves);
   const holds = 'What was acknowledged is on disk on a majority, and will be delivered. Every ' +
     'shard has a leader and a majority of its voters.';
   if (reserve > 0) {

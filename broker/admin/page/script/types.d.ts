@@ -17,8 +17,8 @@ interface Sample {
   rates: Record<'received' | 'sent' | 'dropped' | 'refused', number> | null;
   stages: Map<string, number[]>;
   connections: number;
-  sessions: number;
-  queued: number;
+  sessions: number | null;
+  queued: number | null;
   memory: Map<string, number>;
 }
 interface Series { name: string; value: (sample: Sample) => number | null | undefined }
@@ -32,6 +32,10 @@ interface Survey {
   members: Api.Member[];
   edges: Api.Member[];
   shards: Api.Shard[];
+  /** `shards` lacks so many, because no node that answers has them. */
+  unread: number;
+  /** It is null while every node has every shard. */
+  spread: { failures_tolerated: number; replicas_to_move: number } | null;
   /** The configuration of each node that has answered, as TOML. */
   configs: string[];
 }
@@ -53,7 +57,7 @@ declare namespace Api {
   }
   interface Member {
     node: number; address: string; state: string; reaches: number[]; zone: string | null;
-    moves_clients: boolean;
+    moves_clients: boolean; replicas_held?: number; shards?: string;
     replicas: { copying: number; missing: number; receiving: number[] } | null;
   }
   interface Shard {

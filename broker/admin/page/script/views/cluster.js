@@ -1,9 +1,21 @@
 // Draws the cluster: each node is a dial with a segment for each shard, and lines join the nodes.
+// A spread cluster is a map instead, with a row for each node and a column for each shard.
 
 const kDialRadius = 36;
 
-/** A node alone is no member of anything, and is drawn as the only one. */
-function members_of(/** @type {Survey} */ {members, nodes}) {
+/**
+ * The style and the meaning of each letter in the field `shards` of a member.
+ * @type {Record<string, string[]>}
+ */
+const kReplicaKinds = {L: ['leads', 'leads a shard'], v: ['votes', 'voter'],
+  f: ['follows', 'has no vote'], c: ['copies', 'copies'], '!': ['lacks', 'missing or silent'],
+  '?': ['lacks', 'missing or silent']};
+
+/**
+ * A node alone is no member of anything, and is drawn as the only one.
+ * @type {(survey: Survey) => Api.Member[]}
+ */
+function members_of({members, nodes}) {
   return members.length ? members : nodes.items.map((one) => (
     {node: 1, address: one.node, state: 'up', reaches: [], zone: null, moves_clients: false,
       replicas: null}));
@@ -73,12 +85,39 @@ function cluster_picture(survey) {
     pairs.map((pair) => svg('path', {class: is_whole(pair) ? 'link' : 'link broken',
       d: `M${pair.map((at) => places[at].join(' ')).join('L')}`})),
     members.map((member, at) => dial({...survey, shards}, member, places[at]))),
-    picture_legend());
+    picture_legend({'part leads': 'leads a shard', 'part votes': 'voter', 'part copies': 'copies',
+      'link broken': 'no link'}));
 }
 
-function picture_legend() {
-  const meanings = {'part leads': 'leads a shard', 'part votes': 'voter', 'part copies': 'copies',
-    'link broken': 'no link'};
+/** @param {Api.Member} member */
+function shard_row({node, shards = ''}) {
+  const held = [...shards].flatMap((letter, shard) =>
+    (letter in kReplicaKinds ? [{shard, kind: kReplicaKinds[letter]}] : []));
+  return [el('strong', {}, node),
+    svg('svg', {viewBox: `0 0 ${shards.length || 1} 16`, preserveAspectRatio: 'none', role: 'img',
+      'aria-label': `Shards of node ${node}: ${held.map((one) => one.shard).join(', ') || 'none'}`},
+    svg('path', {class: 'part', d: `M0 8H${shards.length}`}),
+    held.map(({shard, kind: [style, meaning]}) =>
+      svg('path', {class: `part ${style}`, d: `M${shard + 0.08} 8h0.84`},
+        svg('title', {}, `Shard ${shard}: ${meaning}`))))];
+}
+
+/** @param {Survey} survey */
+function shard_map({members, spread}) {
+  const moves = spread?.replicas_to_move ?? 0;
+  const running = members.filter((one) => one.state !== 'down' && one.replicas_held);
+  const apart = running.filter((one) => running.some((two) => one !== two && !are_linked(one, two)));
+  return el('figure', {class: 'picture'},
+    note('Each row is a node, and each column a shard with three copies. ',
+      moves > 0 ? `${counted(moves, 'replica')} still to move. ` : 'No replica is to move. ',
+      apart.length > 0 && `Links are broken among ${apart.map((one) => one.node).join(', ')}.`),
+    el('div', {class: 'map'}, members.map(shard_row)),
+    picture_legend(Object.fromEntries(Object.values(kReplicaKinds)
+      .map(([style, meaning]) => [`part ${style}`, meaning]))));
+}
+
+/** @param {Record<string, string>} meanings These are by style. */
+function picture_legend(meanings) {
   return el('figcaption', {}, el('ul', {}, Object.entries(meanings).map(([style, meaning]) =>
     el('li', {}, svg('svg', {viewBox: '0 0 18 12', 'aria-hidden': 'true'},
       svg('path', {class: style, d: 'M0 6H18'})), meaning))));
@@ -95,6 +134,8 @@ function node_table(survey) {
     {title: 'Clients', class: 'number', cell: ({node}) => count(node?.connections)},
     {title: 'Leads', class: 'number', cell: ({member}) =>
       survey.shards.filter((one) => part_in(one, member) === 'leads').length},
+    ...survey.spread ? [{title: 'Shards', class: 'number',
+      cell: (/** @type {{member: Api.Member}} */ {member}) => member.replicas_held}] : [],
     {title: 'Up for', class: 'number wide', cell: ({node}) =>
       (node ? duration(node.uptime_seconds) : '–')},
     {title: 'Version', class: 'number wide', cell: ({node}) => node?.version ?? '–'},
@@ -124,7 +165,8 @@ function shard_table(survey) {
   return short_table('Shards', [
     {title: 'Shard', cell: (one) => one.shard},
     {title: 'Leader', cell: (one) => (one.leader ? position(one.leader) : badge('bad', 'none'))},
-    {title: 'Voters', cell: (one) => one.voters.map(position).sort().join(', ')},
+    {title: 'Voters', cell: (one) =>
+      one.voters.map(position).sort((first, second) => +first - +second).join(', ')},
     {title: 'Term', class: 'number wide', cell: (one) => count(one.term)},
     {title: 'Sessions', class: 'number', cell: (one) => count(one.sessions)},
     {title: 'Queued', class: 'number', cell: (one) => count(one.queued_messages)},

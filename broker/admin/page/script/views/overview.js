@@ -35,7 +35,8 @@ async function take_survey(configs) {
   const nodes = await api('GET', 'nodes');
   const time_ms = Date.now();
   // These come second, as the first answer is late when a node has just fallen silent.
-  const {nodes: members, edge_nodes: edges = []} = await api('GET', 'cluster');
+  const cluster = await api('GET', 'cluster');
+  const {nodes: members, edge_nodes: edges = []} = cluster;
   const shards = (await api('GET', 'shards')).items;
   // What the promise depends on changes only when a node starts.
   for (const {node, uptime_seconds} of nodes.items) {
@@ -45,7 +46,8 @@ async function take_survey(configs) {
       configs.set(node, {started_ms, toml: (await api('GET', 'config', {node})).toml});
     }
   }
-  return {time_ms, nodes, members, edges, shards,
+  return {time_ms, nodes, members, edges, shards, spread: cluster.is_spread ? cluster : null,
+    unread: Math.max(0, (members[0]?.shards?.length ?? 0) - shards.length),
     configs: [...configs.values()].map((one) => one.toml)};
 }
 
@@ -80,8 +82,11 @@ function make_plots() {
     queued.show('Queues of stored sessions', [{name: 'messages', value: (one) => one.queued}]);
     connections.show('Connections', [{name: 'clients', value: (one) => one.connections}]);
     sessions.show('Stored sessions', [{name: 'sessions', value: (one) => one.sessions}]);
-    memory.show('Memory', members_of(survey).map(({node, address}) =>
-      ({name: `node ${node}`, value: (one) => one.memory.get(address)})));
+    memory.show('Memory', survey.members.length > kLineStyles
+      ? [{name: 'largest node', value: (one) => Math.max(...one.memory.values())},
+        {name: 'smallest node', value: (one) => Math.min(...one.memory.values())}]
+      : members_of(survey).map(({node, address}) =>
+        ({name: `node ${node}`, value: (one) => one.memory.get(address)})));
   };
   return {element: el('div', {class: 'plots'}, plots.map((one) => one.element)), update};
 }
@@ -110,10 +115,13 @@ function overview_view({signal}) {
     details.classList.remove('stale');
     patch(verdict, banner(verdict_of(survey)));
     patch(alarms, alarm_list(alarms_of(survey)));
-    patch(picture, cluster_picture(survey));
+    picture.classList.toggle('across', survey.spread !== null);
+    patch(picture, survey.spread ? shard_map(survey) : cluster_picture(survey));
     patch(figures, totals(survey), node_table(survey), edge_table(survey), note(
       alarms_of(survey).length === 0 && 'No alarm is in force. ',
       survey.members.length > 0 && `This is the cluster as ${account.me?.node} sees it. `,
+      survey.unread > 0 &&
+        `Sessions and queues lack ${counted(survey.unread, 'shard')} that cannot be read. `,
       survey.nodes.missing.length > 0 && 'Rates and connections lack the nodes that are away.'));
     patch(shards, shard_table(survey));
     past.add(survey);

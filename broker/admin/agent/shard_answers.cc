@@ -1,0 +1,267 @@
+#include "broker/admin/agent/shard_answers.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "broker/shard/maintenance/directory.h"
+
+namespace godwit::admin {
+namespace {
+
+// One visit reads at most this many sessions in the search for those of a user.
+constexpr std::uint32_t kUserSlotsMax = 4'096;
+
+void name_node(session::SessionFacts& session, const std::vector<Member>& members) {
+  const auto member = std::ranges::find(members, NodeId(session.node_id), &Member::id);
+  if (session.connected && member != members.end()) {
+    session.node = member->name;
+  }
+}
+
+std::vector<session::SubscriptionFacts> subscriptions_of(const session::SessionView& view) {
+  return view.holds_state() ? view.subscriptions() : std::vector<session::SubscriptionFacts>();
+}
+
+Mark mark_of(shard::Sessions& sessions, const shard::DurableSession& session,
+             const MarkQuestion& question) {
+  Mark mark{{session.number.value(), session.row.epoch.value()},
+            session.connected(),
+            !question.filter.empty() && sessions.subscription(session, question.filter),
+            question.next_sequence.value_or(session.row.next_sequence.value())};
+  const std::size_t count = question.with_queue ? 1 : 0;
+  for (const auto& one : session.queue.peek(sessions.store_of(session), count)) {
+    if (one.sequence.value() < mark.next_sequence) {
+      mark.first_queued = one.sequence.value();
+    }
+  }
+  if (!question.with_read_ahead) {
+    return mark;
+  }
+  mark.is_deliverable = session.deliverable();
+  for (const shard::InFlight& one : session.window) {
+    if (one.sequence.value() < mark.next_sequence &&
+        one.row.state == records::WindowState::kAwaitPuback &&
+        mark.read_ahead.size() < kPurgedMessagesMax) {
+      mark.read_ahead.push_back(one.row.packet_id.value());
+    }
+  }
+  return mark;
+}
+
+// Returns the slot at which the next visit goes on, or nothing after the last.
+std::optional<std::uint32_t> add_remains(const ReplicaView& replica, std::uint32_t from,
+                                         const std::string& user, UserRemains& remains) {
+  shard::Shard& shard = *replica.shard;
+  shard::Directory directory(shard, replica.now);
+  const std::uint32_t end = std::min(directory.slot_count(), from + kUserSlotsMax);
+  for (std::uint32_t slot = from; slot < end; ++slot) {
+    const session::SessionView* view = directory.at(slot);
+    const shard::DurableSession* its = view != nullptr && view->user() == user
+                                           ? shard.sessions().find(TenantId(), view->client_id())
+                                           : nullptr;
+    if (its != nullptr && its->row.by_certificate != true) {
+      ++remains.left;
+      if (!its->connected() && remains.absent.size() < UserRemains::kAbsentMax) {
+        remains.absent.push_back({its->number.value(), its->row.epoch.value()});
+      }
+    }
+  }
+  if (end < directory.slot_count()) {
+    return end;
+  }
+  shard.wills().for_each_unpublished([&](auto /*number*/, const records::DueWillRow& will) {
+    remains.left += will.user_name == user && will.due <= replica.now ? 1 : 0;
+  });
+  return std::nullopt;
+}
+
+}  // namespace
+
+Outcome<std::uint64_t> ShardAnswers::wait_for(std::uint64_t applied_min) {
+  if (part_ >= host_.shape().shard_count) {
+    return problem(kInvalid, "It knows no such shard.");
+  }
+  const Instant until = host_.now() + kApplyTime;
+  std::uint64_t applied = 0;
+  do {
+    const auto visited =
+        visits_.shard(shard_, [&](const ReplicaView& view) { applied = view.applied; });
+    if (!visited || applied >= applied_min) {
+      return after(visited, applied);
+    }
+  } while (visits_.pause(until));
+  return problem(kUnavailable, "Its replica is behind.");
+}
+
+Scan ShardAnswers::whole_scan(const session::Sieve& sieve) const {
+  return {Scan::Where::kOnePart, {.part = part_}, kWholeScanTime, sieve};
+}
+
+// --- one session ---------------------------------------------------------------------------------
+
+Outcome<std::optional<Holding>> ShardAnswers::to(const HoldingQuestion& question) {
+  const std::shared_ptr<const AccessState> access = host_.access();
+  std::optional<Holding> holding;
+  const auto visited = visits_.part(part_, [&](session::SessionDirectory& all, auto /*copy*/) {
+    if (const session::SessionView* view = all.find(question.look.client_id)) {
+      holding = look_at(*view, question.look, *access->policy);
+    }
+  });
+  if (holding) {
+    name_node(holding->session, host_.members());
+  }
+  return after(visited, holding);
+}
+
+Outcome<Mark> ShardAnswers::to(const MarkQuestion& question) {
+  Mark mark;
+  const auto visited = visits_.shard(shard_, [&](const ReplicaView& view) {
+    shard::Sessions& sessions = view.shard->sessions();
+    if (const shard::DurableSession* session = sessions.find(TenantId(), question.client_id)) {
+      mark = mark_of(sessions, *session, question);
+    }
+  });
+  return after(visited, mark);
+}
+
+// --- lists in pages ------------------------------------------------------------------------------
+
+template <class Item, class Add>
+Outcome<Listed<Item>> ShardAnswers::list(Scan scan, const PageRest& rest, const Add& add) {
+  Listed<Item> listed;
+  PageRoom room(0);
+  scan.room = &room;
+  scan.time = std::min<Duration>(std::chrono::microseconds(rest.microseconds), kPageTime);
+  const auto run = [&](const Position& from) {
+    listed.items.clear();
+    room = PageRoom(rest.items, rest.bytes);
+    scan.from = {from.process, part_, from.slot, from.copy};
+    return run_scan(host_, visits_, scan,
+                    [&](const session::SessionView& one) { return add(one, listed.items, room); });
+  };
+  auto next = run(rest.from);
+  if (!next && next.error().kind.status == kGone.status && host_.is_spread()) {
+    listed.repeats = rest.from.slot > 0;
+    next = run({});
+  }
+  if (!next) {
+    return fail(next.error());
+  }
+  listed.next = *next;
+  listed.bytes_left = room.bytes();
+  return listed;
+}
+
+Outcome<Listed<session::SessionFacts>> ShardAnswers::to(const SessionsQuestion& question) {
+  const std::vector<Member> members = host_.members();
+  const bool only_absent = question.state == "absent";
+  return list<session::SessionFacts>(
+      whole_scan({.is_connected = question.state == "connected"}), question.rest,
+      [&](const session::SessionView& view, auto& items, PageRoom& room) -> std::size_t {
+        if (!is_selected(view, question.selection) || (only_absent && view.is_connected())) {
+          return 0;
+        }
+        name_node(items.emplace_back(view.facts()), members);
+        room.take(view.client_id().size() + view.user().size());
+        return 1;
+      });
+}
+
+// The subscriptions of one session stay on one page, which may thus have more than `limit` items.
+Outcome<Listed<SubscriberFacts>> ShardAnswers::to(const SubscribersQuestion& question) {
+  const auto fits = [&](const std::string& filter) {
+    return question.topic.empty() ? filter == question.group
+                                  : mqtt::matches(mqtt::TopicFilter::from_checked(filter),
+                                                  mqtt::TopicName::from_checked(question.topic));
+  };
+  Scan scan = whole_scan({.has_shares = true});
+  scan.topic = question.topic;
+  return list<SubscriberFacts>(std::move(scan), question.rest,
+                               [&](const session::SessionView& view, auto& items, PageRoom& room) {
+                                 const auto all = subscriptions_of(view);
+                                 for (const session::SubscriptionFacts& one : all) {
+                                   if (fits(one.filter)) {
+                                     items.push_back({std::string(view.client_id()),
+                                                      view.is_connected(), one.filter, one.qos});
+                                     room.take(view.client_id().size() + one.filter.size());
+                                   }
+                                 }
+                                 return all.size();
+                               });
+}
+
+// --- whole shards --------------------------------------------------------------------------------
+
+Outcome<std::vector<GroupFacts>> ShardAnswers::to(const GroupsQuestion& question) {
+  // A group that has left the map never returns, because the last name only falls.
+  std::map<std::string, GroupFacts> groups;
+  Scan scan = whole_scan({.has_shares = true});
+  const auto scanned = run_scan(host_, visits_, scan, [&](const session::SessionView& view) {
+    const auto all = subscriptions_of(view);
+    for (const session::SubscriptionFacts& one : all) {
+      if (!mqtt::TopicFilter::from_checked(one.filter).is_shared() ||
+          one.filter <= question.after) {
+        continue;
+      }
+      GroupFacts& group = groups[one.filter];
+      group.connected += view.is_connected() ? 1 : 0;
+      if (group.members++ < GroupFacts::kFirstMembers) {
+        group.first_members.emplace_back(view.client_id());
+      }
+      if (groups.size() - 1 > question.limit) {
+        groups.erase(std::prev(groups.end()));
+      }
+    }
+    return all.size();
+  });
+  if (!scanned) {
+    return fail(scanned.error());
+  }
+  std::vector<GroupFacts> first;
+  PageRoom room(question.limit);
+  for (auto& [filter, group] : groups) {
+    first.emplace_back(std::move(group)).filter = filter;
+    if (room.is_full()) {
+      break;
+    }
+    room.take(filter.size());
+  }
+  return first;
+}
+
+Outcome<std::vector<session::QueueFacts>> ShardAnswers::to(const WaitingQuestion& question) {
+  std::vector<session::QueueFacts> waiting;
+  const auto visited = visits_.part(part_, [&](session::SessionDirectory& all, auto /*copy*/) {
+    for (const std::uint64_t group : question.groups) {
+      waiting.push_back(all.waiting_in(group));
+    }
+  });
+  return after(visited, waiting);
+}
+
+Outcome<std::vector<BacklogFacts>> ShardAnswers::to(const QueuesQuestion& question) {
+  return largest_backlogs(host_, visits_, whole_scan({}), question.which);
+}
+
+Outcome<UserRemains> ShardAnswers::to(const UserQuestion& question) {
+  UserRemains remains;
+  std::uint64_t copy = 0;
+  Outcome<void> visited;
+  for (std::optional<std::uint32_t> slot = 0; slot && visited;) {
+    visited = visits_.shard(shard_, [&](const ReplicaView& view) {
+      if (std::exchange(copy, view.copy) != view.copy) {
+        remains = {};
+        slot = 0;
+      }
+      slot = add_remains(view, *slot, question.user, remains);
+    });
+  }
+  return after(visited, remains);
+}
+
+Outcome<std::vector<ShardFacts>> ShardAnswers::to(const TableQuestion& /*question*/) {
+  return visits_.describe_shards();
+}
+
+}  // namespace godwit::admin
