@@ -7,6 +7,7 @@ import pathlib
 import random
 import subprocess
 import time
+from collections.abc import Sequence
 
 from bench.harness.broker import PortSource
 from checker import remains
@@ -15,13 +16,15 @@ from checker.ground import Ground
 from checker.links import Links
 from checker.nemesis import Fault, Nemesis, NodeFailed
 from kit.metrics_page import NotServed
-from kit.nodes import NODES_MAX, LocalCluster, Ports
+from kit.nodes import EVERYWHERE_NODES_MAX, LocalCluster, Ports, put_into_zones
+from kit.spread import NotSpread
 
 TOP = pathlib.Path(__file__).resolve().parents[2]
 EVIDENCE = TOP / "build" / "checker"
 # The queues of offline sessions must not drop messages, because the judge would count them as lost.
 SETTINGS = ["--set", "limits.queue_messages_max=10000000", "--set", "limits.queue_bytes_max=4 GiB"]
 EDGES = 2
+SPREAD_NODES = 9
 THIEF = "of sessions"  # The password of clients/thief.h.
 CALM_SECONDS = (1.0, 3.0)
 # Before a fault, clients publish as fast as they are acknowledged for this long, so that the fault
@@ -119,14 +122,19 @@ def user_file(godwit: pathlib.Path, folder: pathlib.Path) -> pathlib.Path:
 
 
 def make_cluster(godwit: pathlib.Path, folder: pathlib.Path, users: pathlib.Path,
-                 on_links: bool, edges: int = 0) -> LocalCluster:
+                 on_links: bool, faults: Sequence[Fault] = ()) -> LocalCluster:
     """Returns a cluster whose nodes reach each other through the ports of Links, or directly."""
+    edges = EDGES if any(fault.needs_edges for fault in faults) else 0
+    count = SPREAD_NODES if any(fault.spreads for fault in faults) else EVERYWHERE_NODES_MAX
     source = PortSource()
     ports = [Ports(source.take(), source.take(), source.take(), source.take() if on_links else None)
-             for _ in range(NODES_MAX + edges)]
+             for _ in range(count + edges)]
     settings = [*SETTINGS, "--password-file", str(users)]
-    cluster = LocalCluster(str(godwit), folder, ports[:NODES_MAX], settings)
-    for its in ports[NODES_MAX:]:
+    for setting in {setting for fault in faults for setting in fault.settings}:
+        settings += ["--set", setting]
+    cluster = LocalCluster(str(godwit), folder, ports[:count], settings)
+    put_into_zones(cluster.all_nodes, max((fault.zones for fault in faults), default=0))
+    for its in ports[count:]:
         cluster.add_edge(its)
     return cluster
 
@@ -187,8 +195,7 @@ def attack(plan: Plan, programs: Programs, folder: pathlib.Path) -> Found:
     history.touch()  # The judge needs the file even if the cluster never accepts a client.
     # The relays take CPU time from the nodes, and so limit the rate.
     on_links = any(fault.on_links for fault in plan.faults)
-    edges = EDGES if any(fault.needs_edges for fault in plan.faults) else 0
-    cluster = make_cluster(programs.godwit, folder, user_file(programs.godwit, folder), on_links, edges)
+    cluster = make_cluster(programs.godwit, folder, user_file(programs.godwit, folder), on_links, plan.faults)
     if plan.lease_milliseconds is not None:
         for node in cluster.all_nodes + cluster.edges:
             node.command += ["--set", f"cluster.lease_milliseconds={plan.lease_milliseconds}"]
@@ -211,7 +218,7 @@ def attack(plan: Plan, programs: Programs, folder: pathlib.Path) -> Found:
                     strike(struck[-1], cluster, harm, crowd)
                 crowd.finish()
             trouble = "\n".join(remains.wait_for_none(serving(cluster), before))
-        except (RuntimeError, NodeFailed, NotServed) as error:
+        except (RuntimeError, NodeFailed, NotServed, NotSpread, subprocess.TimeoutExpired) as error:
             trouble = str(error)
         finally:
             cluster.stop()

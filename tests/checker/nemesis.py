@@ -91,11 +91,11 @@ class Nemesis:
                         "all replicas of all nodes to vote")
 
     @staticmethod
-    def wait_until(condition: Callable, what: str):
-        deadline = time.monotonic() + EVENT_SECONDS_MAX
+    def wait_until(condition: Callable, what: str, seconds: float = EVENT_SECONDS_MAX):
+        deadline = time.monotonic() + seconds
         while not condition():
             if time.monotonic() > deadline:
-                raise NodeFailed(f"waited {EVENT_SECONDS_MAX} s in vain: {what}")
+                raise NodeFailed(f"waited {seconds} s in vain: {what}")
             time.sleep(0.02)
 
     @staticmethod
@@ -147,6 +147,9 @@ class Fault:
     needs_previous: bool = False  # The fault runs an earlier program, which has to know the cluster's level.
     needs_edges: bool = False  # Edge nodes take clients during the whole run.
     hits_edges: bool = False  # The victims are edge nodes.
+    spreads: bool = False  # The fault has six spare nodes, and leaves three copies of each shard for good.
+    zones: int = 0  # The nodes are in so many zones during the whole run.
+    settings: tuple = ()  # They have these options during the whole run.
     prepare: Callable | None = None  # It gets the nemesis before the calm that precedes the fault.
 
 

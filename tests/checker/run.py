@@ -31,10 +31,10 @@ def parse_arguments():
     parser.add_argument("--strikes", type=int, default=attack.Plan.strikes_max, metavar="N",
                         help="end after so many faults, if --seconds are not over before")
     parser.add_argument("--faults", metavar="A,B",
-                        help="only these, in turn; else all but the upgrades and those with edge nodes, "
-                             "for which `edges` stands",
+                        help="only these, in turn; else all but the upgrades, those with edge nodes (`edges`) "
+                             "and those with three copies (`spread`)",
                         default=",".join(fault.name for fault in strikes.FAULTS
-                                         if not fault.needs_previous and not fault.needs_edges))
+                                         if not (fault.needs_previous or fault.needs_edges or fault.spreads)))
     parser.add_argument("--previous", type=pathlib.Path, metavar="PATH",
                         help="the earlier broker of the upgrades, such as that of ./dev previous 59292b3")
     parser.add_argument("--seed", type=int, metavar="S",
@@ -65,8 +65,9 @@ def fail(text: str):
 def chosen(arguments) -> list:
     """Returns the faults that the command line selects."""
     with_edges = [fault.name for fault in strikes.FAULTS if fault.needs_edges]
+    spreading = [fault.name for fault in strikes.FAULTS if fault.spreads]
     names = [name for word in arguments.faults.split(",") if word
-             for name in (with_edges if word == "edges" else [word])]
+             for name in {"edges": with_edges, "spread": spreading}.get(word, [word])]
     unknown = [name for name in names if name not in strikes.BY_NAME]
     if unknown or not names:
         fail(f"no fault {', '.join(unknown) or 'at all'}; --list names them")
@@ -74,6 +75,8 @@ def chosen(arguments) -> list:
         fail("an upgrade needs --previous")
     if set(names) & set(with_edges) and any(name == "alone" or strikes.BY_NAME[name].needs_previous for name in names):
         fail("edge nodes run neither beside an earlier version nor beside a node alone")
+    if set(names) & set(spreading) and (unfit := set(names) & strikes.OF_COPIES_EVERYWHERE):
+        fail(f"a cluster with three copies of each shard cannot do {', '.join(sorted(unfit))}")
     return possible([strikes.BY_NAME[name] for name in names])
 
 

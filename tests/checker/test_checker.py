@@ -47,6 +47,15 @@ class Cluster(unittest.TestCase):
     def test_keeps_its_word_when_storage_nodes_die_beside_edge_nodes(self):
         self.attack("kill", "two-of-five")
 
+    def test_keeps_its_word_with_three_copies_from_three_nodes_to_nine_and_back(self):
+        self.attack("nine")
+
+    def test_keeps_its_word_with_three_copies_when_a_node_stays_dead(self):
+        self.attack("recopy")
+
+    def test_keeps_its_word_with_three_copies_when_a_zone_dies(self):
+        self.attack("zone")
+
     def test_keeps_its_word_through_a_roll_back_and_an_upgrade(self):
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.attack("upgrade", previous=first_release_in(folder))
