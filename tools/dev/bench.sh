@@ -15,7 +15,7 @@ bench_peer_packages() {
   fi
 }
 
-# verb_bench [quick|full|smoke|storm|fleet|edge|--check|--accept|micro] [further arguments of the program behind it]
+# verb_bench [quick|full|smoke|storm|fleet|edge|nodes|groups|--check|--accept|micro] [further arguments of the program behind it]
 verb_bench() {
   [ $# -gt 0 ] || set -- quick
   STEPS=4
@@ -52,6 +52,16 @@ verb_bench() {
       configure_and_compile release godwit godwit_load
       step "edge nodes" "the lines above say which part has failed, and why" \
         "$PYTHON" tests/bench/edge.py --godwit "$RELEASE_BINARY" "${@:2}"
+      ;;
+    nodes)
+      configure_and_compile release godwit godwit_load
+      step "the work of a node" "the lines above say which cluster has failed, and why" \
+        "$PYTHON" tests/bench/node_work.py --godwit "$RELEASE_BINARY" "${@:2}"
+      ;;
+    groups)
+      configure_and_compile release godwit godwit_load
+      step "shared groups" "the lines above say which program has failed, and why" \
+        "$PYTHON" tests/bench/groups.py --godwit "$RELEASE_BINARY" "${@:2}"
       ;;
     *)
       configure_and_compile release godwit godwit_load floor_relay

@@ -31,7 +31,7 @@ def _metrics_of(node: Node) -> str:
 
 
 class Nodes(Cluster):
-    """The nodes have the default settings but for `settings`. All clients use the first node."""
+    """The nodes have the default settings but for `settings`. Clients use the first node by default."""
 
     def __init__(self, godwit: pathlib.Path, ports: PortSource, count: int, settings: Sequence[str]) -> None:
         super().__init__(None, {"@GODWIT@": str(godwit)}, ports, count=count,
@@ -56,6 +56,11 @@ class Nodes(Cluster):
     @property
     def subscriber_ports(self) -> dict:
         return self.ports
+
+    @property
+    def all_ports(self) -> str:
+        """Returns the option `ports` that spreads the clients of godwit_load over all nodes."""
+        return ",".join(str(node.ports.mqtt) for node in self.nodes)
 
     def check_alive(self) -> None:
         for node in self.nodes:
