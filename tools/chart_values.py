@@ -39,7 +39,8 @@ SHAPES: dict[str, Schema] = {
 }
 # `helm upgrade --reuse-values` takes the defaults of the installed chart. So the templates have to do
 # without each value or group that a released chart lacks.
-LATER_VALUES = {"edge", "rolloutGuard.enabled", "rolloutGuard.waitSeconds", "service.loadBalancerIP"}
+LATER_VALUES = {"edge", "rolloutGuard", "service.loadBalancerIP", "admin.jobTokenSecret", "cluster.threeCopies",
+                "cluster.zoneLabel"}
 VALUE_TYPES: dict[type, Schema] = {
     bool: {"type": "boolean"}, int: INTEGER, str: STRING, dict: {"type": "object"},
     list: {"type": "array", "items": {"type": "object"}},

@@ -1,7 +1,8 @@
 # tools/chart.py makes values.schema.json and the table in README.md from this file. A value has the
 # type of its default, and a line with `@schema` says what else holds for it.
 
-# The number of nodes: 3, 4 or 5 for a cluster, or 1 for a node alone.
+# The number of storage nodes: 3 to 32 for a cluster, or 1 for a node alone. Read
+# [this](#changing-the-number-of-nodes) before you change it.
 # @schema {minimum: 0}
 replicaCount: 3
 
@@ -53,12 +54,23 @@ auth:
 admin:
   # A Secret whose key `tokens` is a file of `godwit token`. It replaces the generated token.
   existingSecret: ""
+  # A Secret whose key `token` is one of those tokens, with the role `admin`. The Jobs then use it
+  # to remove nodes, and for `cluster.threeCopies`.
+  jobTokenSecret: ""
 
 cluster:
   # A Secret whose key `id` has 32 hexadecimal digits. Empty: the chart generates one.
   existingSecret: ""
-  # Confirms that all nodes but the first are removed, so that `replicaCount` may fall to 1.
+  # Confirms that the nodes beyond `replicaCount` are removed, so that it may fall to 1, or without
+  # `rolloutGuard`.
   othersRemoved: false
+  # Keeps three copies of each shard also on five nodes or fewer. It raises the feature level, and
+  # cannot be undone. `config.cluster.recopy_after_seconds` says when a dead node's are made anew.
+  threeCopies: false
+  # The label of a pod that names [its zone](#zones-and-network-policies), such as
+  # `topology.kubernetes.io/zone`. Empty: the nodes know no zones.
+  # @schema {pattern: "^[A-Za-z0-9./_-]*$"}
+  zoneLabel: ""
 
 edge:
   # Adds a Deployment of [edge nodes](#edge-nodes), which hold connections and have no disk.
@@ -252,7 +264,8 @@ networkPolicy:
   adminFrom: []
 
 persistence:
-  # The size of each node's volume. Every node stores all durable messages.
+  # The size of each node's volume. A node stores all durable messages, or with three copies on N
+  # nodes about 3/N of them.
   # @schema {pattern: "^[0-9]+([.][0-9]+)?[MGTP]i?$"}
   size: 20Gi
   # The storage class. Empty: the default one.
@@ -265,7 +278,7 @@ persistence:
     # @schema {enum: [Retain, Delete]}
     whenDeleted: Retain
     # What becomes of the claims of pods that are scaled away. With `Delete`, scaling to 0 deletes
-    # all data.
+    # all data; it is refused with three copies of each shard.
     # @schema {enum: [Retain, Delete]}
     whenScaled: Retain
 
@@ -300,15 +313,18 @@ updateStrategy: {}
 
 rolloutGuard:
   # Refuses an upgrade or rollback that would stop a pod [while another is down](#while-a-pod-is-down).
+  # With three copies of each shard, it removes nodes before their pods go.
   enabled: true
   # How long it first waits for the pods. Keep that below Helm's `--timeout`.
   # @schema {minimum: 0, maximum: 86400}
   waitSeconds: 90
+  # Deletes the claim of each node that it has removed. No node can start with such a volume.
+  deleteClaims: true
 
 podDisruptionBudget:
   # Makes a PodDisruptionBudget.
   enabled: true
-  # How many pods may be evicted at a time. Two could be the majority of a shard.
+  # How many pods may be evicted at a time. Two could be the majority of a shard, also among 32.
   # @schema {enum: [0, 1]}
   maxUnavailable: 1
 

@@ -31,7 +31,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "No storage node answers: {{ $labels.job }} {{ $labels.fingerprint }}"
-          action: "No client is served, or nobody scrapes port 9883. Look at the nodes' logs; two have to run. If you have removed this cluster, silence the alert for a day."
+          action: "No client is served, or nobody scrapes port 9883. Look at the nodes' logs; two voters of each shard have to run. If you have removed this cluster, silence the alert for a day."
       - alert: GodwitNodeDown
         # A node without a store has no godwit_cluster_nodes either, but it is alone and has no godwit_peers_up.
         expr: |
@@ -44,7 +44,31 @@ groups:
         annotations:
           summary: "{{ $value }} storage nodes answer, and the cluster has more: {{ $labels.job }} {{ $labels.fingerprint }}"
           action: "Clients go on with the others. Bring it back before another one fails. If it is gone for good, run `godwit cluster remove`."
+      - alert: GodwitNoNodeMayFail
+        # A node that starts or applies knows less than the others, so the best view counts.
+        expr: |
+          max by (job, namespace, cluster, fingerprint) (
+              (godwit_cluster_failures_tolerated unless godwit_node_is_edge == 1)
+            + ignoring (fingerprint) group_left (fingerprint) 0 * (godwit_cluster_nodes >= 3)
+          ) == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "One more failed node may stop shards: {{ $labels.job }} {{ $labels.fingerprint }}"
+          action: "Stop no node, and pause rollouts. `godwit cluster status` names those that are down or still copy. See docs/operations/scaling.md."
+      - alert: GodwitMovesStuck
+        expr: |
+          min by (job, namespace, cluster, fingerprint) (
+              godwit_cluster_replicas_to_move * (changes(godwit_cluster_replicas_to_move[10m]) == bool 0)
+            + ignoring (fingerprint) group_left (fingerprint) 0 * (godwit_cluster_nodes and ignoring (fingerprint) godwit_ready == 1)
+          ) > 0
+        for: 20m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} replicas have to move, and none has for half an hour: {{ $labels.job }} {{ $labels.fingerprint }}"
+          action: "`godwit cluster status` names a node that is down or lacks space. If large shards are on their way, raise cluster.copy_bytes_per_second."
       - alert: GodwitShardsWithoutLeader
+        # A node may have only some shards. godwit_replicas counts the absent ones too, and the meta group.
         expr: |
           sum by (job, namespace, cluster, fingerprint) (
               godwit_shards_led + ignoring (fingerprint) group_left (fingerprint) 0 * godwit_cluster_nodes
@@ -53,7 +77,8 @@ groups:
           )
           <
           max by (job, namespace, cluster, fingerprint) (
-              godwit_shards + ignoring (fingerprint) group_left (fingerprint) 0 * godwit_cluster_nodes
+                (sum without (condition) (godwit_replicas) - 1 > godwit_shards or godwit_shards)
+              + ignoring (fingerprint) group_left (fingerprint) 0 * godwit_cluster_nodes
             or ignoring (fingerprint)
               godwit_shards
           )
@@ -61,7 +86,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Only {{ $value }} shards have a leader: {{ $labels.job }} {{ $labels.fingerprint }}"
-          action: "Their clients wait. A majority of the nodes has to run and reach each other: see peer_unreachable in the logs."
+          action: "Their clients wait. Two voters of each shard have to run and reach each other: see peer_unreachable in the logs."
       - alert: GodwitLeadersLost
         expr: sum without (reason) (increase(godwit_leaders_lost_total{reason!="handed_over"}[10m])) > 0
         for: 15m

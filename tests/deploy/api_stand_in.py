@@ -3,8 +3,10 @@
 import base64
 import http.server
 import json
+import os
 import pathlib
 import ssl
+import subprocess
 import threading
 
 import conda_tools
@@ -14,6 +16,7 @@ from kit.certificates import Authority
 from manifest import Manifest
 
 TOKEN = "a-token"
+JOB_SECONDS_MAX = 180
 RESOURCES = {
     "v1": {"configmaps": "ConfigMap", "secrets": "Secret", "serviceaccounts": "ServiceAccount",
            "services": "Service"},
@@ -61,6 +64,10 @@ class Handler(http.server.BaseHTTPRequestHandler):
             self.server.secrets[name] = secret["stringData"]
             self._answer(201, secret)
 
+    def do_DELETE(self):
+        self.server.deleted.append(self.path.partition("?")[0].removeprefix("/api/v1/namespaces/mq/"))
+        self._answer(200, {})
+
     def _answer(self, status: int, body):
         text = json.dumps(body, separators=(",", ":")).encode()
         self.send_response(status)
@@ -79,6 +86,8 @@ class ApiStandIn(http.server.ThreadingHTTPServer):
     def __init__(self, folder: pathlib.Path):
         super().__init__(("127.0.0.1", 0), Handler)
         self.secrets = {}
+        self.deleted = []
+        self._folder = folder
         self._answers = discovery()
         own = Authority(folder).issue("api")
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
@@ -127,6 +136,17 @@ class ApiStandIn(http.server.ThreadingHTTPServer):
             self._answers[f"/api/v1/namespaces/mq/pods/godwit-{number}"] = state != "-" and {
                 "metadata": metadata | ({"deletionTimestamp": "now"} if state == "t" else {}),
                 "status": {"conditions": [{"type": "Ready", "status": str(state != "d")}]}}
+
+    def run_job(self, job: dict, inside=(), **given) -> subprocess.CompletedProcess:
+        """Runs the Job's script on this machine. It asks for nodes only `inside` the network of a pod."""
+        (container,) = job["spec"]["template"]["spec"]["containers"]
+        variables = {one["name"]: one["value"] for one in container["env"]} | {
+            "PATH": os.environ["PATH"], "ACCOUNT": self._folder, "TOKEN_FILE": os.devnull,
+            "KUBERNETES_SERVICE_HOST": "127.0.0.1", "KUBERNETES_SERVICE_PORT": str(self.server_port)}
+        if not inside:
+            variables["NODE_URLS"] = ""
+        return subprocess.run([*inside, *container["command"]], env=variables | given, capture_output=True, text=True,
+                              check=False, timeout=JOB_SECONDS_MAX)
 
     def dry_run(self, values="", side="server") -> tuple[Manifest, str]:
         """Returns the objects and the notes that Helm would make of what is here."""

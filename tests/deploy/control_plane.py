@@ -83,7 +83,7 @@ class ControlPlane(contextlib.AbstractContextManager):
         (self._folder / "token").write_text(self.api.create(f"{account}/token", {"spec": {}})["status"]["token"])
         (container,) = pod_spec["containers"]
         variables = {one["name"]: one["value"] for one in container["env"]} | {
-            "PATH": os.environ["PATH"], "ACCOUNT": self._folder,
+            "PATH": os.environ["PATH"], "ACCOUNT": self._folder, "NODE_URLS": "",
             "KUBERNETES_SERVICE_HOST": "127.0.0.1", "KUBERNETES_SERVICE_PORT": str(self._port)}
         return subprocess.Popen(container["command"], env=variables, stdout=subprocess.PIPE,
                                 stderr=subprocess.STDOUT, text=True)

@@ -7,6 +7,8 @@
 The machine's own network has no route to the pods. Everything is removed afterwards.
 """
 
+import concurrent.futures
+import ctypes
 import os
 import pathlib
 import shutil
@@ -182,6 +184,17 @@ class Pods:
     def inside(self, number: int, *command) -> list:
         return ["nsenter", f"--net=/run/netns/{self._space(number)}", "unshare", "--mount", "sh",
                 "-c", WITH_RESOLVER, str(self._folder / "resolv.conf"), *map(str, command)]
+
+    def call_inside(self, number: int, function):
+        """Calls the function on a thread whose new sockets are in the pod's network."""
+        def call():
+            with open(f"/run/netns/{self._space(number)}", "rb") as space:
+                if ctypes.CDLL(None, use_errno=True).setns(space.fileno(), 0) != 0:
+                    raise OSError(ctypes.get_errno(), "setns")
+            return function()
+
+        with concurrent.futures.ThreadPoolExecutor(1) as pool:
+            return pool.submit(call).result()
 
     def _volumes(self, number: int) -> dict:
         """Returns the local folders by their paths in the pod. Each pod has its own data."""

@@ -97,6 +97,7 @@ class Causes(WatchedCluster):
         *others, last = sorted(self.nodes, key=lambda node: node.metric("godwit_shards_led"))
         others[0].kill()
         self.expect_alert("GodwitNodeDown")
+        self.expect_alert("GodwitNoNodeMayFail")
         self.expect_alert("GodwitNodesCutOff", last)
         for tile in ("godwit: Alerts", "godwit: Nodes ready", "godwit-cluster: Nodes away",
                      "godwit-cluster: Votes of a shard", "godwit-cluster: Links down"):
@@ -146,6 +147,20 @@ class Causes(WatchedCluster):
         self.remove(self.nodes[0], self.nodes[2], "--to-one")
         self.expect_alert("GodwitClusterHasOneVote")
         self.expect_warning("godwit-cluster: Votes of a shard")
+
+    def test_three_copies_on_four_nodes_and_moves_to_a_dead_one(self):
+        self.start_well()
+        self.spread(*self.nodes)
+        fourth = self.start_fourth()
+        # Moves begin some seconds after the admission.
+        self.wait(lambda: self.nodes[0].metric("godwit_cluster_replicas_to_move"), "moves to be due")
+        fourth.kill()
+        self.expect_alert("GodwitMovesStuck")
+        fourth.start()
+        self.wait_until_settled(*self.nodes)
+        self.expect_end("GodwitMovesStuck", "GodwitNoNodeMayFail", "GodwitShardsWithoutLeader")
+        for tile in ("godwit-cluster: Votes of a shard", "godwit-cluster: Leaderless shards"):
+            self.until(lambda: self.color_of(TILES[tile]) == "green", f"{tile} to be well")
 
     def test_a_refused_reload_and_few_descriptors(self):
         second, config = self.nodes[1], self.folder / "godwit.toml"

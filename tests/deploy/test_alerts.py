@@ -64,6 +64,20 @@ class Fleet:
             self._jobs[f"{name}{number}"] = job
         return self
 
+    def spread(self):
+        """Gives each node three replicas for each shard that it leads."""
+        for metrics in self.nodes.values():
+            held = 3 * metrics["godwit_shards_led"]
+            metrics |= {"godwit_shards": held, "godwit_replicas condition=voting": held, "godwit_ready": 1,
+                        "godwit_replicas condition=absent": 65 - held,
+                        "godwit_cluster_failures_tolerated": 1, "godwit_cluster_replicas_to_move": 0}
+        return self
+
+    def set_all(self, name, metric, value):
+        for instance, metrics in self.nodes.items():
+            if instance.startswith(name):
+                metrics[metric] = value
+
     def add_edges(self, name, *instances):
         for instance in instances:
             self.nodes[instance] = {**self.nodes[f"{name}1"], "godwit_node_is_edge": 1,
@@ -169,6 +183,24 @@ class Alerts(unittest.TestCase):
         whole = "job=godwit fingerprint=a"
         self.expect(fleet, {4: [], 7: ["NodesCutOff job=godwit instance=e2"], 11: [f"NodeDown {whole}"],
                             15: [f"Down {whole}", f"ShardsWithoutLeader {whole}"]})
+
+    def test_one_shard_without_a_leader_rings_although_no_node_has_all_shards(self):
+        fleet = Fleet().add("a", leads=[8] * 8).spread()
+        fleet.nodes["a1"]["godwit_shards_led"] = during(2, 5, 7, otherwise=8)
+        self.expect(fleet, {1.5: [], 4: ["ShardsWithoutLeader job=godwit fingerprint=a"], 6: []})
+
+    def test_no_node_may_fail_rings_once_and_neither_for_a_restart_nor_for_a_node_alone(self):
+        fleet = Fleet().add("a", leads=[16] * 4).add("b", leads=[16] * 4).spread().add("single", leads=[64])
+        for name, value in (("a", during(1, 10, 0, otherwise=1)), ("b", during(1, 3, 0, otherwise=1)), ("single", 0)):
+            fleet.set_all(name, "godwit_cluster_failures_tolerated", value)
+        self.expect(fleet, {5: [], 7: ["NoNodeMayFail job=godwit fingerprint=a"], 11: []})
+
+    def test_moves_ring_if_they_stand_still_and_not_if_they_are_slow(self):
+        fleet = Fleet().add("a", leads=[16] * 4).add("b", leads=[16] * 4).spread()
+        fleet.set_all("a", "godwit_cluster_replicas_to_move", during(1, 35, 12))
+        fleet.set_all("b", "godwit_cluster_replicas_to_move", lambda minute: 12 - minute // 15)
+        fleet.nodes["a4"] |= {"godwit_cluster_replicas_to_move": 0, "godwit_ready": 0}  # It knows an old state.
+        self.expect(fleet, {29: [], 33: ["MovesStuck job=godwit fingerprint=a"], 36: []})
 
     def test_two_nodes_ring_after_half_an_hour(self):
         fleet = Fleet().add("a", leads=(64, 0)).add("alone", leads=[64])

@@ -107,6 +107,7 @@ class Rendering(unittest.TestCase):
     def test_the_values_of_the_first_chart_are_enough(self):
         """`--reuse-values` has no others."""
         manifest = helm.render("{edge: null, rolloutGuard: null, updateStrategy: null, statefulSetAnnotations: null,"
+                               " cluster: {threeCopies: null, zoneLabel: null}, admin: {jobTokenSecret: null},"
                                " service: {type: LoadBalancer, loadBalancerIP: null, externalIPs: null}}")
         self.assertIn({"name": "WAIT_SECONDS", "value": "90"}, next(below(manifest.find("Job", "godwit-guard"), "env")))
 
@@ -202,9 +203,9 @@ class WrongValues(unittest.TestCase):
 
     def test_what_cannot_work_is_explained(self):
         self.assert_refused({
-            "replicaCount: 0": "must be 3, 4 or 5",
+            "replicaCount: 0": "must be 3 to 32",
             "replicaCount: 2": "Two nodes cannot found",
-            "replicaCount: 6": "at most five",
+            "replicaCount: 33": "at most 32",
             "config: {drain_seconds: 60}": "must be above 65",
             "config: {storage: {directory: /a}}": "storage.directory would have no effect",
             "config: {listener: {ws: {path: /}}}": "not enabled",

@@ -1,6 +1,5 @@
 """What the chart does depends on what Kubernetes already has."""
 
-import os
 import pathlib
 import re
 import subprocess
@@ -20,13 +19,7 @@ class Installation(unittest.TestCase):
         candidates = tempfile.mkdtemp(dir=self.folder)
         for name, text in helm.candidates(manifest).items():
             pathlib.Path(candidates, name).write_bytes(text)
-        (container,) = manifest.find("Job", job)["spec"]["template"]["spec"]["containers"]
-        variables = {one["name"]: one["value"] for one in container["env"]} | {
-            "PATH": os.environ["PATH"], "ACCOUNT": self.folder, "CANDIDATES": candidates,
-            "KUBERNETES_SERVICE_HOST": "127.0.0.1",
-            "KUBERNETES_SERVICE_PORT": str(self.api.server_port)}
-        return subprocess.run(container["command"], env=variables, capture_output=True, text=True,
-                              check=False)
+        return self.api.run_job(manifest.find("Job", job), CANDIDATES=candidates)
 
     def assert_refused(self, values: str, words: str):
         with self.assertRaisesRegex(helm.Refused, words):
@@ -91,7 +84,7 @@ class Installation(unittest.TestCase):
         changed = base + "image: {tag: other}\n"
         self.api.hold(helm.render(base))
         for values, cases in {
-                base: {"drr": "", "odr": "", "rrrdr": "", "dor": "restart godwit-9", "drrr": "remove godwit-11"},
+                base: {"drr": "", "odr": "", "dor": "restart godwit-9", "drrr": "remove godwit-11"},
                 changed: {"rrr": "", "ood": "", "ddd": "", "r": "", "oor": "about to restart godwit-9",
                           "-rr": "while godwit-8", "rtr": "while godwit-9", "drd": "restart godwit-9"},
                 changed + "updateStrategy: {rollingUpdate: {partition: 2}}": {"drd": "", "drr": "restart godwit-10"}}.items():

@@ -71,7 +71,7 @@ class WatchedCluster(MembersTest):
 
     @classmethod
     def setUpClass(cls):
-        cls._ports = {name: [Ports(*reserve_ports(3)) for _ in range(NODES + 1)]  # The last is for an edge node.
+        cls._ports = {name: [Ports(*reserve_ports(3)) for _ in range(NODES + 1)]  # The last is for a further node.
                       for name in unittest.defaultTestLoader.getTestCaseNames(cls)}
         jobs = {name: [f"{HOST}:{one.http}" for one in ports] for name, ports in cls._ports.items()}
         folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="godwit-prometheus-")))
@@ -84,7 +84,7 @@ class WatchedCluster(MembersTest):
         self.job = self._testMethodName
         self._programs = []
         self.folder = self.new_folder()
-        self._cluster = LocalCluster(program(), self.folder, self._ports[self.job][:NODES], SMALL)
+        self._cluster = LocalCluster(program(), self.folder, self._ports[self.job], SMALL)
         self.nodes = list(self._cluster.nodes)
         for node in self.nodes:
             self.configure(self._watch(node), SETTINGS)
@@ -122,6 +122,13 @@ class WatchedCluster(MembersTest):
         edge.start()
         self.wait_until_ready(edge)
         self.nodes.append(edge)
+
+    def start_fourth(self):
+        fourth = self._watch(self._cluster.all_nodes[NODES])
+        self.configure(fourth, SETTINGS)
+        fourth.start()
+        self.nodes.append(fourth)
+        return fourth
 
     def launch(self, node, command, *flags):
         """Runs a client program at the node until the end of the test."""

@@ -69,6 +69,46 @@ def scale(scene: Scene) -> None:
         raise Failed("scaling has restarted a pod")
 
 
+def wait_until_spread(release: Release, count: int) -> None:
+    def holds() -> bool:
+        page = json.loads(page_of(release.pods()[0], "/cluster") or "{}")
+        return (page.get("is_spread", False) and page["replicas_to_move"] == 0
+                and [bool(one["replicas_held"]) for one in page["nodes"]] == [True] * count)
+
+    release.wait_until_ready(count)
+    wait_until(holds, f"three copies of each shard on {count} nodes", seconds=300)
+
+
+def expect_refusal(release: Release, values: dict[str, object]) -> None:
+    before = ids_of(release.pods())
+    try:
+        release.upgrade(values)
+    except Failed as refusal:
+        if "could take the majority of a shard away" not in str(refusal):
+            raise
+    else:
+        raise Failed(f"the upgrade with {values} was not refused")
+    if ids_of(release.pods()) != before or len(release.members()) != len(before):
+        raise Failed("a refused upgrade has changed the pods or the members")
+
+
+def spread(scene: Scene) -> None:
+    """The fourth pod comes a second time, which it could not with the volume of a removed node."""
+    release = scene.release
+    release.upgrade({"replicaCount": 6})
+    wait_until_spread(release, 6)
+    scene.serve_at(6)
+    expect_refusal(release, {"replicaCount": 3, "rolloutGuard.enabled": False})
+    expect_refusal(release, {"replicaCount": 3, "admin.jobTokenSecret": ""})
+    scene.serve_at(3)
+    for change in (lambda: release.upgrade({"replicaCount": 3, "cluster.threeCopies": True}),
+                   lambda: release.upgrade({"replicaCount": 4}), lambda: release.helm("rollback")):
+        change()
+        wait_until_spread(release, int(release.kubectl("get", "statefulset", release.name, "-ojsonpath={.spec.replicas}")))
+    if ids_of(release.pods()) != ids_of(scene.pods):
+        raise Failed("scaling has restarted a pod")
+
+
 def scale_edges(scene: Scene) -> None:
     """Does what an autoscaler does."""
     release = scene.release
@@ -141,6 +181,7 @@ class Story:
     seconds_max: float = float("inf")
     image: str = CURRENT  # The release is installed with this image.
     edges: int = 0  # It has so many edge nodes, which get half of the connections.
+    has_token: bool = False  # Its Jobs may steer the nodes.
 
 
 def shape(name: str, told: str, ways: list[tuple[int, int]], has_one_victim: bool = False) -> Story:
@@ -153,6 +194,8 @@ STORIES = [
           seconds_max=30),
     Story("volume", "volume", "A pod and its volume are deleted", delete_volume, has_one_victim=True),
     Story("scale", "scale", "3 → 5 → 3 by `helm upgrade`, with the removal that its notes print", scale),
+    Story("spread", "spread", "3 → 6 → 3 → 4 → 3 with three copies, by `helm upgrade` and `rollback`; two steps are refused",
+          spread, has_token=True),
     Story("edge", "edge", "1 → 4 → 1 edge nodes by `kubectl scale`", scale_edges, edges=1),
     Story("rollout", "restart", "`kubectl rollout restart`", restart),
     Story("rollout", "upgrade", "`helm upgrade` from version 0.1.0, and `helm rollback`", upgrade,

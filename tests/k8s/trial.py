@@ -10,10 +10,10 @@ from checker.attack import CALM_SECONDS, HURRY_SECONDS, THIEF, Programs, user_fi
 from checker.crowd import Crowd, CrowdFailed, Judgement
 from helm_release import Release
 from k8s.kube.cluster import Cluster
-from k8s.kube.processes import Failed
+from k8s.kube.processes import Failed, run
 from stories import Scene, Story
 
-PODS_MAX = 5
+PODS_MAX = 6
 # The judge would count a message as lost that a full queue has dropped.
 VALUES = {"auth.existingSecret": "users", "config.access.allow_anonymous": True,
           "config.limits.queue_messages_max": 10_000_000, "config.limits.queue_bytes_max": "4 GiB"}
@@ -46,7 +46,8 @@ class Trial:
             release.kubectl("create", "secret", "generic", "users", "--from-file",
                             user_file(programs.godwit, folder))
             edges = WITH_EDGES | {"edge.replicaCount": self.story.edges} if self.story.edges else {}
-            release.install(VALUES | edges | {"image.tag": self.story.image})
+            token = make_token(release, programs.godwit, folder) if self.story.has_token else {}
+            release.install(VALUES | edges | token | {"image.tag": self.story.image})
             self._play(release, programs.checker, folder / "history")
             self._judge(Judgement(str(programs.checker), folder / "history"))
         except (Failed, CrowdFailed) as error:
@@ -89,6 +90,13 @@ class Trial:
         self.wrong += judgement.violations
         self.wrong += [f"it took {one:.1f} s, and may take {self.story.seconds_max} s"
                        for one in self.seconds if one > self.story.seconds_max]
+
+
+def make_token(release: Release, godwit: pathlib.Path, folder: pathlib.Path) -> dict[str, object]:
+    """Returns the values that give a new token to the nodes and to the Jobs."""
+    (folder / "token").write_text(run(godwit, "token", folder / "tokens", "jobs", "--role", "admin"))
+    release.kubectl("create", "secret", "generic", "tokens", "--from-file", folder / "tokens", "--from-file", folder / "token")
+    return {"admin.existingSecret": "tokens", "admin.jobTokenSecret": "tokens"}
 
 
 def expose(release: Release, ordinal: int) -> int:

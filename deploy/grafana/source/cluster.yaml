@@ -11,19 +11,20 @@ tiles:
     all_nodes: true
     colors: {0: green, 1: orange, 2: red}
   - title: Leaderless shards
-    help: Their clients wait. A majority of the nodes has to run and reach each other.
+    help: Their clients wait. Two voters of each shard have to run and reach each other.
     query: >
       sum(clamp_min(
-      max by (job, namespace, cluster, fingerprint) (0 * godwit_cluster_nodes + ignoring (fingerprint) group_left () godwit_shards)
+      max by (job, namespace, cluster, fingerprint) (0 * godwit_cluster_nodes + ignoring (fingerprint) group_left ()
+      (sum without (condition) (godwit_replicas) - 1 > godwit_shards or godwit_shards))
       - sum by (job, namespace, cluster, fingerprint) (0 * godwit_cluster_nodes + ignoring (fingerprint) group_left () godwit_shards_led), 0))
     all_nodes: true
     colors: {0: green, 1: red}
   - title: Votes of a shard
-    help: The mean number of a shard's votes that are on running nodes. At 3, any one node may fail. Below that, do not stop one. A cluster of two has 1. A node alone is not counted.
+    help: The mean number of a shard's votes that are on running nodes. Below 3, do not stop a node. The five votes of a large cluster's meta group raise it a little. A cluster of two has 1. A node alone is not counted.
     query: >
       round(min(sum by (job, namespace, cluster, fingerprint) (
       0 * (godwit_cluster_nodes and ignoring (fingerprint) godwit_peers_up) + ignoring (fingerprint) group_left ()
-      (godwit_replicas{condition="voting"} / ignoring (condition) (godwit_shards + 1)))), 0.01)
+      (godwit_replicas{condition="voting"} / ignoring (condition) clamp_min(sum without (condition) (godwit_replicas), 1)))), 0.01)
     all_nodes: true
     colors: {0: orange, 3: green}
     empty: no cluster answers
@@ -92,8 +93,22 @@ rows:
         "{{instance}} {{cause}}": rate(godwit_delays_announced_total[$__rate_interval])
 
   Votes and replicas:
+    - title: Nodes that may fail now
+      help: So many further nodes may fail, whichever they are, while every shard keeps a majority. At 0, do not stop one.
+      all_nodes: true
+      lines:
+        may fail: min(max by (job, namespace, cluster, fingerprint) (0 * godwit_cluster_nodes + ignoring (fingerprint) group_left () godwit_cluster_failures_tolerated))
+    - title: Replicas to move
+      help: With three copies of each shard, replicas move when a node comes, is removed or stays dead. If the line stays level above 0, see what the change waits for.
+      all_nodes: true
+      lines:
+        to move: sum(max by (job, namespace, cluster, fingerprint) (0 * godwit_cluster_nodes + ignoring (fingerprint) group_left () godwit_cluster_replicas_to_move))
+    - title: Shards held
+      help: A node has all shards, or with three copies its share of them. The nodes of a smaller zone have more.
+      lines:
+        "{{instance}}": godwit_shards unless godwit_node_is_edge == 1
     - title: Votes
-      help: Each shard has three votes, and so has the meta group. With more than three nodes, votes leave a node that stops or is away for long.
+      help: Each shard has three votes, and the meta group three to five. They leave a node that is away for long; with a copy on every node, also one that stops.
       stacked: true
       lines:
         "{{instance}}": godwit_replicas{condition="voting"}
@@ -158,7 +173,7 @@ rows:
         edge nodes: sum(godwit_connections * godwit_node_is_edge)
         storage nodes: sum(godwit_connections unless godwit_node_is_edge == 1)
     - title: Whole outlines sent
-      help: An edge node gets one for each shard when it starts. At other times it has fallen far behind; look at its CPU time and at the network.
+      help: A node gets one for each shard in which it does not vote, when it starts or the shard moves away. At other times it has fallen far behind; look at its CPU time and at the network.
       unit: rate
       sparse: true
       lines:

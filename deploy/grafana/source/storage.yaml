@@ -55,7 +55,7 @@ rows:
         "{{instance}} tables": godwit_store_table_bytes
         "{{instance}} write-ahead log": godwit_store_log_bytes
     - title: Queued bytes
-      help: The queues of all sessions. The leader of a shard counts them, and every node stores them.
+      help: The queues of all sessions. The leader of a shard counts them, and each of its replicas stores them.
       unit: bytes
       lines:
         in queues: sum(godwit_queue_bytes)

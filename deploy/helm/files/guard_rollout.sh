@@ -10,15 +10,16 @@ set -eu
 host=$KUBERNETES_SERVICE_HOST
 case $host in *:*) host="[$host]" ;; esac
 
-# Sets $object to one line of JSON, or to nothing if there is no such object.
+# Sets $object to one line of JSON, or to nothing if there is no such object. A method may follow
+# the API and the path.
 fetch() {
   # The token goes through a pipe, so that the list of processes does not show it.
   object=$(echo "Authorization: Bearer $(cat "$ACCOUNT/token")" |
     curl --silent --show-error --max-time 20 --noproxy '*' --cacert "$ACCOUNT/ca.crt" \
-      --header @- --write-out ' %{http_code}' \
+      --request "${3:-GET}" --header @- --write-out ' %{http_code}' \
       "https://$host:$KUBERNETES_SERVICE_PORT/$1/namespaces/$NAMESPACE/$2?pretty=false") || true
   case ${object##* } in
-    200) ;;
+    200 | 202) ;;
     404) object= ;;
     *) harm="$2 cannot be read: $object" && return 1 ;;
   esac
@@ -40,7 +41,7 @@ look() {
   held=$(first partition '[0-9]\+')
   if has '"type":"OnDelete"'; then held=$count; fi
 
-  for position in 0 1 2 3 4; do
+  for position in $(seq 0 31); do
     [ "$position" -lt "$count" ] || break
     pod=$SET-$((START + position))
     fetch api/v1 "pods/$pod" || return 0

@@ -1,6 +1,6 @@
 {{/*
 The options that have to fit the pod's ports and volumes. They are variables, which Kubernetes fills
-from Secrets and the pod's name. They are the same for three to five nodes, so scaling restarts no
+from Secrets and the pod's name. They are the same for 3 to 32 nodes, so scaling restarts no
 pod.
 */}}
 {{- define "godwit.environment" -}}
@@ -75,6 +75,10 @@ pod.
   value: "{{ join ":7000 " $founders }}:7000"
 - name: GODWIT_CLUSTER__ID
   valueFrom: {secretKeyRef: {name: {{ quote $secrets.cluster.name }}, key: id}}
+{{- with .Values.cluster.zoneLabel }}
+- name: GODWIT_CLUSTER__ZONE
+  valueFrom: {fieldRef: {fieldPath: {{ printf "metadata.labels['%s']" . | quote }}}}
+{{- end }}
 - {name: GODWIT_CLUSTER__BIND, value: "*:7000"}
 {{- range $position, $file := list "CA" "CERTIFICATE" "KEY" }}
 - {name: GODWIT_CLUSTER__{{ $file }}_FILE, value: /certificates/{{ index $secrets.certificates.keys $position }}}

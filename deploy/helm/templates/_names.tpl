@@ -25,10 +25,11 @@ that gets a hash, so that two releases never end up with the same one.
   {{- include "godwit.fullname" (first .) }}-{{ add (first .).Values.ordinals.start (last .) -}}
 {{- end -}}
 
-{{/* The host names of all five pods that a cluster may have, as a list. */}}
+{{/* The host names of all 32 pods that a cluster may have, as a list. */}}
 {{- define "godwit.nodeHosts" -}}
-{{- range until 5 }}
-- {{ include "godwit.podName" (list $ .) }}.{{ include "godwit.name" (list $ "nodes") }}
+{{- $name := include "godwit.fullname" . }}
+{{- range until 32 }}
+- {{ $name }}-{{ add $.Values.ordinals.start . }}.{{ $name }}-nodes
 {{- end }}
 {{- end -}}
 

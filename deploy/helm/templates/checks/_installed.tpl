@@ -18,3 +18,16 @@ isSettled: {{ and
 isCluster: {{ toJson .spec.template.spec.containers | contains "GODWIT_CLUSTER__MEMBERS" }}
 {{- end }}
 {{- end -}}
+
+{{/*
+Returns the nodes' certificate in base64, if it is to be checked. The names stand in it as plain text.
+cert-manager adds missing ones by itself.
+*/}}
+{{- define "godwit.installedCertificate" -}}
+  {{- with (include "godwit.secrets" . | fromYaml).certificates -}}
+    {{- if and $.Values.checkSecrets (ne .maker "cert-manager") -}}
+      {{- $pem := lookup "v1" "Secret" $.Release.Namespace .name | dig "data" "node.pem" "" | b64dec -}}
+      {{- regexFind "BEGIN CERTIFICATE-----[^-]*" $pem | splitList "-" | last | nospace -}}
+    {{- end -}}
+  {{- end -}}
+{{- end -}}

@@ -11,7 +11,7 @@
   {{- end }}
 
   {{- if not (include "godwit.isCluster" .) }}
-    {{- fail "Edge nodes need a cluster: set replicaCount to 3, 4 or 5." }}
+    {{- fail "Edge nodes need a cluster: set replicaCount to 3 or more." }}
   {{- end }}
 
   {{- if gt (int $scaling.minReplicas) (int $scaling.maxReplicas) }}
@@ -22,13 +22,11 @@
     {{- fail "No client could connect: edge.takesAllClients needs an edge.replicaCount above 0." }}
   {{- end }}
 
-  {{- /* The names stand in a certificate as plain text. cert-manager adds the wildcard by itself. */}}
   {{- $secret := (include "godwit.secrets" . | fromYaml).certificates }}
-  {{- $pem := lookup "v1" "Secret" .Release.Namespace $secret.name | dig "data" "node.pem" "" | b64dec }}
-  {{- if and $pem .Values.checkSecrets (ne $secret.maker "cert-manager") }}
+  {{- $certificate := include "godwit.installedCertificate" . | b64dec }}
+  {{- if $certificate }}
     {{- $wildcard := printf "*.%s" (include "godwit.edgeDomain" .) }}
-    {{- $first := regexFind "BEGIN CERTIFICATE-----[^-]*" $pem | splitList "-" | last | nospace | b64dec }}
-    {{- if not (contains $wildcard $first) }}
+    {{- if not (contains $wildcard $certificate) }}
       {{- fail (cat "The certificate in the Secret" $secret.name "lacks the name" $wildcard
           "of the edge nodes. See \"Edge nodes\" in the chart's README.") }}
     {{- end }}

@@ -1,7 +1,7 @@
 {{- /*
-Holds back a change that would stop a pod while another one is down. It is a Job, because
-`helm rollback` renders nothing and Argo CD looks nothing up. It may only read the StatefulSet and
-its pods.
+Holds back a change that would stop a pod while another one is down, and removes nodes before their
+pods are scaled away. It is a Job, because `helm rollback` renders nothing and Argo CD looks nothing
+up. It may only read the StatefulSet and its pods, and delete the claims beyond replicaCount.
 */}}
 
 {{- /* Takes (list $ EVENTS WEIGHT). */}}
@@ -27,6 +27,8 @@ its pods.
 {{- /* An upgrade needs no Job if Helm sees that all pods are ready, and that all stay. */}}
 {{- $installed := include "godwit.installed" . | fromYaml }}
 {{- $isHarmless := and (eq (toString $installed.isSettled) "true") (le (int $installed.replicas) (int .Values.replicaCount)) }}
+{{- /* A rule without names would hold for all claims. */}}
+{{- $deletesClaims := and (dig "deleteClaims" true $guard) (lt (int .Values.replicaCount) 32) }}
 {{- $events := $isHarmless | ternary "pre-rollback" "pre-upgrade,pre-rollback" }}
 {{- if .Values.serviceAccount.create }}
 apiVersion: v1
@@ -46,9 +48,18 @@ rules:
     resources: [pods]
     verbs: [get]
     resourceNames:
-      {{- range until 5 }}
+      {{- range until 32 }}
       - {{ include "godwit.podName" (list $ .) | quote }}
       {{- end }}
+  {{- if $deletesClaims }}
+  - apiGroups: [""]
+    resources: [persistentvolumeclaims]
+    verbs: [delete]
+    resourceNames:
+      {{- range untilStep (int .Values.replicaCount) 32 1 }}
+      - "data-{{ include "godwit.podName" (list $ .) }}"
+      {{- end }}
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -78,7 +89,10 @@ spec:
           command:
             - sh
             - -c
-            - | {{- .Files.Get "files/guard_rollout.sh" | trim | nindent 14 }}
+            - |
+              {{- range list "guard_rollout" "ask_nodes" "remove_nodes" }}
+              {{- $.Files.Get (printf "files/%s.sh" .) | trim | nindent 14 }}
+              {{- end }}
           env:
             - {name: ACCOUNT, value: /var/run/secrets/kubernetes.io/serviceaccount}
             - {name: NAMESPACE, value: {{ quote .Release.Namespace }}}
@@ -88,5 +102,8 @@ spec:
             - {name: PARTITION, value: {{ int $partition | quote }}}
             - {name: CHECKSUM, value: {{ include "godwit.nodePodChecksum" . | quote }}}
             - {name: WAIT_SECONDS, value: {{ dig "waitSeconds" 90 $guard | int | quote }}}
+            - {name: DELETES_CLAIMS, value: {{ quote $deletesClaims }}}
+            {{- include "godwit.askNodesEnvironment" . | nindent 12 }}
           resources: {{- toYaml .Values.hooks.resources | nindent 12 }}
+      {{- include "godwit.jobTokenFields" . | indent 6 }}
 {{- end }}

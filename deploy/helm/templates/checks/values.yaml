@@ -1,9 +1,9 @@
 {{- /* Refuses values that fit the schema, but cannot work. */}}
 {{- $config := .Values.config | default dict }}
 
-{{- if not (has (int .Values.replicaCount) (list 1 3 4 5)) }}
-  {{- fail (cat "replicaCount must be 3, 4 or 5, or 1 for a node alone."
-      "Two nodes cannot found a cluster, and a cluster has at most five.") }}
+{{- if not (has (int .Values.replicaCount) (append (untilStep 3 33 1) 1)) }}
+  {{- fail (cat "replicaCount must be 3 to 32, or 1 for a node alone."
+      "Two nodes cannot found a cluster, and a cluster has at most 32.") }}
 {{- end }}
 
 {{- $stopSeconds := add .Values.preStopSeconds (dig "drain_seconds" 10 $config) }}

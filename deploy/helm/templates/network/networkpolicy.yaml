@@ -1,6 +1,8 @@
 {{- if .Values.networkPolicy.enabled }}
 {{- $testPod := dict "podSelector" (dict "matchLabels"
     (include "godwit.labels" (dict "root" . "component" "test") | fromYaml)) }}
+{{- $jobPods := dict "podSelector" (dict "matchLabels"
+    (include "godwit.labels" (dict "root" . "component" "guard") | fromYaml)) }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 {{ include "godwit.metadata" (dict "root" .) }}
@@ -24,6 +26,6 @@ spec:
     - ports:
         - port: 9883
       {{- with .Values.networkPolicy.adminFrom }}
-      from: {{- append . $testPod | toYaml | nindent 8 }}
+      from: {{- concat . (list $testPod $jobPods) | toYaml | nindent 8 }}
       {{- end }}
 {{- end }}

@@ -1,0 +1,23 @@
+#!/bin/sh
+# These functions speak to the first ready node of $NODE_URLS, with the token in $TOKEN_FILE.
+
+# Sets $node to its URL, and $page to its /cluster. Fails if none is ready.
+read_cluster() {
+  for node in $NODE_URLS; do
+    page=$(curl --silent --fail --fail-early --max-time 5 --noproxy '*' "$node/readyz" "$node/cluster") && return
+  done
+  return 1
+}
+
+shows() { printf %s "$page" | grep -q "$1"; }
+
+# Takes a route below cluster/, and JSON. Sets $answer, and fails unless the node agrees.
+ask() {
+  answer=$(echo "Authorization: Bearer $(cat "$TOKEN_FILE")" |
+    curl --silent --show-error --max-time 30 --noproxy '*' --header @- --write-out ' %{http_code}' \
+      --header 'Content-Type: application/json' --data "$2" "$node/api/v1/cluster/$1" 2>&1) || true
+  case ${answer##* } in 2??) ;; *) return 1 ;; esac
+}
+
+# Fails, and prints nothing, if the line is the same as the last one.
+say_if_new() { [ "$1" != "${said:-}" ] && said=$1 && echo "$1"; }
