@@ -14,6 +14,7 @@ from kit.released import first_release_in
 # All processes of the script end with it.
 APART = ["unshare", "--map-root-user", "--net", "--pid", "--kill-child"]
 SECONDS_MAX = 240
+SECOND_PART = "\n## Three copies on up to 32 nodes\n"  # A new cluster begins there.
 
 
 def can_run():
@@ -21,8 +22,8 @@ def can_run():
         [*APART, "true"], check=False, capture_output=True).returncode == 0
 
 
-def blocks_of(name):
-    page = (TOP / "docs" / "operations" / name).read_text(encoding="utf-8")
+def blocks_of(name, part=0):
+    page = (TOP / "docs" / "operations" / name).read_text(encoding="utf-8").split(SECOND_PART)[part]
     return re.findall(r"```sh\n(.*?)```", page, re.DOTALL)
 
 
@@ -41,13 +42,17 @@ class Runbooks(unittest.TestCase):
                               timeout=SECONDS_MAX)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         self.assertEqual(done.stdout.splitlines()[-1], "42")
-        for log in self.folder.glob("*.log"):
+        for log in [*self.folder.glob("*.log"), *self.folder.glob("*/node-*.log")]:
             self.assertFalse(any(mark in log.read_text() for mark in BROKEN), log.read_text())
         return done.stdout
 
     def test_scaling(self):
         printed = self.follow(blocks_of("scaling.md"))
         self.assertEqual(len(re.findall(r"\d is removed\.\n", printed)), 4, printed)
+
+    def test_scaling_with_three_copies(self):
+        printed = self.follow([blocks_of("scaling.md")[0], *blocks_of("scaling.md", part=1)])
+        self.assertEqual(len(re.findall(r"\d is removed\.\n", printed)), 3, printed)
 
     def test_edge_nodes(self):
         self.assertIn("127.0.0.1:7006", self.follow([blocks_of("scaling.md")[0], *blocks_of("edge-nodes.md")]))
