@@ -14,7 +14,7 @@ namespace {
 
 // Only a broken peer sends a larger ballot or version. Adding 1 to a smaller one is safe.
 constexpr std::uint64_t kNumberMax = std::uint64_t{1} << 56U;
-// The state of a thousand shards takes a twentieth of this.
+// The state of a thousand shards takes less than a tenth of this.
 constexpr std::size_t kEncodedBytesMax = std::size_t{1} << 20U;
 
 constexpr std::size_t kAddressBytesMax = 300;
@@ -34,6 +34,15 @@ void write(const Foundation& foundation, v1::Foundation& to) {
   to.set_founder(std::string(as_text(foundation.founder)));
 }
 
+std::string indexes_of(const std::vector<NodeId>& nodes, const State& state) {
+  std::string indexes;
+  for (const NodeId node : nodes) {
+    indexes.push_back(
+        static_cast<char>(std::ranges::find(state.nodes, node, &Node::id) - state.nodes.begin()));
+  }
+  return indexes;
+}
+
 void write(const State& state, v1::State& to) {
   write(state.foundation, *to.mutable_foundation());
   to.set_version(state.version);
@@ -47,6 +56,7 @@ void write(const State& state, v1::State& to) {
     one.set_disk(std::string(as_text(node.disk)));
     one.set_address(index_of(node.place) < kSeeds ? Address() : node.address);
     one.set_is_retiring(node.is_retiring);
+    one.set_zone(node.zone);
   }
   for (const raft::Configuration& target : state.placement) {
     to.add_placement(std::string(as_text(target.encode())));
@@ -59,6 +69,10 @@ void write(const State& state, v1::State& to) {
   }
   to.set_last_edge(state.last_edge.value());
   to.set_edge_changes(state.edge_changes);
+  to.set_ring(indexes_of(state.ring, state));
+  for (const Goal& goal : state.goals) {
+    to.add_goals(indexes_of(goal, state));
+  }
 }
 
 // --- reading -------------------------------------------------------------------------------------
@@ -99,11 +113,12 @@ Address address_of(const v1::Node& node, const Shape& shape) {
 
 bool read_nodes(const v1::State& from, const Shape& shape, State& state) {
   for (const v1::Node& one : from.nodes()) {
-    Node node{NodeId(one.id()), Place(one.place()), {}, address_of(one, shape), one.is_retiring()};
+    Node node{NodeId(one.id()),       Place(one.place()), {},
+              address_of(one, shape), one.is_retiring(),  one.zone()};
     const bool is_in_order = state.nodes.empty() || node.place > state.nodes.back().place;
     if (!read(one.disk(), node.disk) || !is_in_order || node.address.empty() ||
         state.find(node.address) != nullptr || node.id == NodeId() || node.id > state.last_node ||
-        state.find(node.id) != nullptr) {
+        state.find(node.id) != nullptr || node.zone.size() > kZoneBytesMax) {
       return false;
     }
     state.nodes.push_back(std::move(node));
@@ -133,18 +148,61 @@ bool read_edges(const v1::State& from, State& state) {
   return true;
 }
 
+bool read_indexes(const std::string& from, const State& state, std::vector<NodeId>& nodes) {
+  for (const char byte : from) {
+    const std::size_t index = static_cast<unsigned char>(byte);
+    if (index >= state.nodes.size() || state.nodes[index].is_retiring ||
+        std::ranges::count(nodes, state.nodes[index].id) > 0) {
+      return false;
+    }
+    nodes.push_back(state.nodes[index].id);
+  }
+  return true;
+}
+
+bool fits_spread_group(std::size_t voters, std::size_t group) {
+  return voters >= kVoters && voters <= (group == kMetaGroup.value() ? kMetaVotersMax : kVoters);
+}
+
+bool read_ring(const v1::State& from, State& state) {
+  if (from.ring().empty()) {
+    return from.goals().empty() && state.nodes.size() <= kEverywhereNodesMax &&
+           (state.nodes.empty() ||
+            state.nodes.back().place.value() <= kSeeds + kEverywhereNodesMax);
+  }
+  if (state.level() < kScaleLevel || from.goals_size() != from.placement_size() ||
+      !read_indexes(from.ring(), state, state.ring)) {
+    return false;
+  }
+  for (const std::string& bytes : from.goals()) {
+    const auto is_in_ring = [&](char index) {
+      return from.ring().find(index) != std::string::npos;
+    };
+    if (!fits_spread_group(bytes.size(), state.goals.size()) ||
+        !std::ranges::all_of(bytes, is_in_ring) ||
+        !read_indexes(bytes, state, state.goals.emplace_back())) {
+      return false;
+    }
+  }
+  return true;
+}
+
 bool read_placement(const v1::State& from, State& state) {
   for (const std::string& bytes : from.placement()) {
     auto target = raft::Configuration::decode(as_bytes(bytes));
-    if (!target || target->joint() ||
-        (target->voters().size() != 1 && target->voters().size() != kVoters)) {
+    if (!target || target->joint()) {
       return false;
     }
     const std::vector<raft::Member> members = target->members();
-    const auto has_a_replica = [&](const Node& node) {
-      return std::ranges::count(members, node.id, &raft::Member::node) == 1;
+    const auto has_own_node = [&](const raft::Member& one) {
+      return state.find(one.node) != nullptr &&
+             std::ranges::count(members, one.node, &raft::Member::node) == 1;
     };
-    if (members.size() != state.nodes.size() || !std::ranges::all_of(state.nodes, has_a_replica)) {
+    const std::size_t voters = target->voters().size();
+    const bool fits = state.is_spread() ? fits_spread_group(voters, state.placement.size())
+                                        : (voters == 1 || voters == kVoters) &&
+                                              members.size() == state.nodes.size();
+    if (!fits || !std::ranges::all_of(members, has_own_node)) {
       return false;
     }
     state.placement.push_back(*std::move(target));
@@ -163,7 +221,7 @@ bool read(const v1::State& from, const Shape& shape, State& state) {
          state.founders <= shape.seeds.size() &&
          (state.stored_level == 0 || state.stored_level == kScaleLevel) &&
          read(from.foundation(), state.foundation) && read_nodes(from, shape, state) &&
-         read_placement(from, state) && read_edges(from, state);
+         read_ring(from, state) && read_placement(from, state) && read_edges(from, state);
 }
 
 bool read_conditions(const std::string& from, std::size_t groups, std::vector<Condition>& to) {
@@ -236,6 +294,7 @@ Bytes encode(const Report& report) {
   message.set_copied_bytes(report.copied_bytes);
   message.set_is_edge(report.is_edge);
   message.set_edge_changes(report.edge_changes);
+  message.set_needs_spread(report.needs_spread);
   if (report.state) {
     write(*report.state, *message.mutable_state());
   }
@@ -284,7 +343,8 @@ std::optional<Report> decode_report(ByteView bytes, const Shape& shape) {
                 .spare = raft::ReplicaId(message.spare()),
                 .copied_bytes = message.copied_bytes(),
                 .is_edge = message.is_edge(),
-                .edge_changes = message.edge_changes()};
+                .edge_changes = message.edge_changes(),
+                .needs_spread = message.needs_spread()};
   for (const std::uint64_t node : message.reached()) {
     report.reached.emplace_back(node);
   }

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/check.h"
-#include "cluster/membership/founding.h"
+#include "cluster/membership/contacts/founding.h"
 #include "cluster/membership/mutant.h"
 
 namespace godwit::membership {
@@ -52,6 +52,9 @@ void Membership::learn_from(const Address& address) {
        (sender != nullptr && is_member(*newest_, *sender, *report)));
   if (is_ours || planted(Mutant::kTrustsForeignState)) {
     learn(state);
+    if (state.is_spread()) {
+      links_.forget_state(address);  // Each view of the peers would copy it.
+    }
   }
 }
 
@@ -62,8 +65,15 @@ void Membership::learn(const State& state) {
 }
 
 void Membership::ask_for(const Removal& removal, Instant now) {
-  removal_ = removal;
-  removal_ends_ = now + kRemovalPatience;
+  std::erase_if(removals_, [&](const auto& one) {
+    return !newest_ || !newest_->is_spread() || one.first.node == removal.node;
+  });
+  removals_.emplace_back(removal, now + kRemovalPatience);
+}
+
+void Membership::ask_for_spread(Instant now) {
+  spread_request_ends_ = now + kRemovalPatience;
+  promise_level();
 }
 
 void Membership::promise_level() {
@@ -80,25 +90,60 @@ void Membership::see(LocalFacts facts, Instant now) {
       draw_spare();
     }
   }
+  now_ = now;
+  if (newest_ && newest_->is_spread()) {
+    steady(facts);
+    time_moves();
+  }
   facts_ = std::move(facts);
   expect_members();
   links_.look(record_.state ? &*record_.state : nullptr, now);
   if (newest_) {
     links_.look_for_edges(*newest_, self_.edge_patience, now);
+    links_.look_for_lost(*newest_, self_.recopy_patience, now);
   }
-  const Node* asked = removal_ && newest_ ? newest_->find(removal_->node) : nullptr;
-  if (asked == nullptr || asked->is_retiring || now >= removal_ends_) {
-    removal_.reset();
-  }
-  if (!newest_ || newest_->level() > kFirstLevel || now >= level_request_ends_) {
-    level_request_ends_.reset();
-  }
+  end_requests();
   if (newest_ && !self_.is_edge && !needs_mark() && count_promises(*newest_, links_.peers()) > 0) {
     promise_level();
   }
 }
 
+void Membership::end_requests() {
+  std::erase_if(removals_, [&](const auto& one) {
+    const Node* asked = newest_ ? newest_->find(one.first.node) : nullptr;
+    return asked == nullptr || asked->is_retiring || now_ >= one.second;
+  });
+  if (!newest_ || newest_->level() > kFirstLevel || now_ >= level_request_ends_) {
+    level_request_ends_.reset();
+  }
+  if (!newest_ || newest_->is_spread() || now_ >= spread_request_ends_) {
+    spread_request_ends_.reset();
+  }
+}
+
+void Membership::time_moves() {
+  const std::uint64_t version = newest_->version - newest_->edge_changes;
+  if (std::exchange(timed_version_, version) != version) {
+    const bool has_new_ring = std::exchange(timed_ring_, newest_->ring) != newest_->ring;
+    moves_resume_ = std::max(moves_resume_, now_ + (has_new_ring ? kRingPause : kMovePause));
+  }
+}
+
+void Membership::steady(LocalFacts& facts) {
+  constexpr Duration kProgressInterval = std::chrono::seconds(1);
+  facts.lacks_space = facts.lacks_space || now_ < lacks_space_until_;
+  if (now_ < progress_due_) {
+    facts.copied_bytes = facts_.copied_bytes;
+  } else if (facts.copied_bytes != facts_.copied_bytes) {
+    progress_due_ = now_ + kProgressInterval;
+  }
+}
+
 Condition Membership::condition_of(raft::GroupId group, const LocalReplica& replica) const {
+  if (record_.state && record_.state->is_spread() &&
+      record_.state->replica_on(group, record_.node) == raft::ReplicaId()) {
+    return Condition::kAbsent;
+  }
   // The placement names another replica if this one comes from an old copy of the store.
   if (!record_.state || record_.state->replica_on(group, record_.node) != replica.id ||
       replica.id == raft::ReplicaId()) {
@@ -135,12 +180,23 @@ std::optional<Change> Membership::take_change() {
   if (writing_) {
     return std::nullopt;
   }
+  // A member mostly has nothing to write, and finds that out without a copy of its state.
+  const auto is_in_order = [](const LocalReplica& one) {
+    return one.condition == Condition::kAbsent ? one.id == raft::ReplicaId()
+                                               : one.condition != Condition::kMissing;
+  };
+  if (record_.state && record_.state->version == newest_->version &&
+      record_.promised_level == promised_level_ && !is_orphaned() &&
+      std::ranges::all_of(facts_.replicas, is_in_order)) {
+    return std::nullopt;
+  }
   Change change{.record = newest_ ? Record{record_.pledge, record_.node, newest_}
                                   : apply_for_membership()};
   change.record.promised_level = promised_level_;
   change.record.is_orphaned = record_.is_orphaned || is_orphaned();
   add_replicas(change);
-  if (change.record == record_ && change.groups.empty()) {
+  drop_replicas(change);
+  if (change.record == record_ && change.groups.empty() && change.dropped.empty()) {
     return std::nullopt;
   }
   writing_ = change.record;
@@ -202,10 +258,40 @@ void Membership::add_replicas(Change& change) const {
     change.replica = next.state->replica_on(raft::GroupId(1), next.node);
   }
   for (std::uint32_t group = 0; group < facts_.replicas.size(); ++group) {
-    if (facts_.replicas[group].condition == Condition::kMissing && !next.is_replaced() &&
+    // A node that skips states may find a new replica in place of one that it has yet to drop.
+    const LocalReplica& present = facts_.replicas[group];
+    const bool is_due = present.condition == Condition::kMissing ||
+                        (next.state->is_spread() && present.id != change.replica);
+    if (is_due && !next.is_replaced() &&
         next.state->replica_on(raft::GroupId(group), next.node) == change.replica) {
       change.groups.emplace_back(group);
     }
+  }
+}
+
+// The former state counts too, because a damaged replica has rows but does not run.
+void Membership::drop_replicas(Change& change) {
+  const Record& next = change.record;
+  if (!record_.state || !next.state->is_spread() || next.is_replaced()) {
+    return;
+  }
+  for (std::uint32_t number = 0; number < facts_.replicas.size(); ++number) {
+    const raft::GroupId group(number);
+    const LocalReplica& present = facts_.replicas[number];
+    const bool had_one = present.id != raft::ReplicaId() ||
+                         record_.state->replica_on(group, next.node) != raft::ReplicaId();
+    if (!had_one || next.state->replica_on(group, next.node) != raft::ReplicaId()) {
+      continue;
+    }
+    change.dropped.push_back(group);
+    // The drop of a copy that did not fit makes room, in which the same copy would begin again.
+    if (facts_.lacks_space && !is_whole(present.condition)) {
+      lacks_space_until_ = now_ + self_.patience;
+    }
+  }
+  // The group may return to this node, and must not find an empty log under a used id (P-13).
+  if (!change.dropped.empty() && !planted(Mutant::kKeepsSpareAfterDrop)) {
+    draw_spare();
   }
 }
 
@@ -231,24 +317,26 @@ std::vector<NodeId> Membership::reached() const {
 }
 
 Report Membership::own_report() const {
-  Report report{.disk = self_.disk,
-                .node = record_.node,
-                .foundation = record_.state ? record_.state->foundation : record_.pledge,
-                .version = record_.state ? record_.state->version : 0,
-                .has_remains = self_.has_remains && !record_.state,
-                .has_data = record_.has_data,
-                .is_stopping = facts_.is_stopping,
-                .lacks_space = facts_.lacks_space,
-                .zone = self_.zone,
-                .reached = reached(),
-                .removal = removal_,
-                .needs_level = level_request_ends_.has_value(),
-                .known_level = self_.known_level,
-                .promised_level = record_.has_data ? self_.store_level : record_.promised_level,
-                .spare = spare_,
-                .copied_bytes = facts_.copied_bytes,
-                .is_edge = self_.is_edge,
-                .edge_changes = record_.state ? record_.state->edge_changes : 0};
+  Report report{
+      .disk = self_.disk,
+      .node = record_.node,
+      .foundation = record_.state ? record_.state->foundation : record_.pledge,
+      .version = record_.state ? record_.state->version : 0,
+      .has_remains = self_.has_remains && !record_.state,
+      .has_data = record_.has_data,
+      .is_stopping = facts_.is_stopping,
+      .lacks_space = facts_.lacks_space,
+      .zone = self_.zone,
+      .reached = reached(),
+      .removal = removals_.empty() ? std::nullopt : std::optional(removals_.front().first),
+      .needs_level = level_request_ends_.has_value(),
+      .known_level = self_.known_level,
+      .promised_level = record_.has_data ? self_.store_level : record_.promised_level,
+      .spare = spare_,
+      .copied_bytes = facts_.copied_bytes,
+      .is_edge = self_.is_edge,
+      .edge_changes = record_.state ? record_.state->edge_changes : 0,
+      .needs_spread = spread_request_ends_.has_value()};
   for (std::uint32_t group = 0; group < facts_.replicas.size(); ++group) {
     const LocalReplica& replica = facts_.replicas[group];
     report.replicas.push_back(replica.condition);
@@ -297,17 +385,18 @@ std::optional<Wait> Membership::wait_of_edge_applicant() const {
   return wait;
 }
 
-Decision Membership::decide() const {
+Decision Membership::decide(bool proposes) const {
   if (self_.is_edge) {
     return {.wait = newest_ ? std::nullopt : wait_of_edge_applicant()};
   }
   const Peers all = peers();
   if (!newest_) {
     const State* state = state_of_others();
-    return {.wait = state != nullptr ? plan(*state, all, self_.shape).wait
+    return {.wait = state != nullptr ? plan(*state, all, self_.shape, {.proposes = false}).wait
                                      : found(self_.address, all, self_.shape).wait};
   }
-  Decision decision = plan(*newest_, all, self_.shape);
+  Decision decision =
+      plan(*newest_, all, self_.shape, {.proposes = proposes, .may_move = now_ >= moves_resume_});
   // If most nodes are strangers to this one, the wrong disk is most likely its own.
   const auto strangers = std::ranges::count_if(newest_->nodes, [&](const Node& node) {
     const Report& report = peer_at(all, node.address).report;

@@ -18,7 +18,7 @@
 #include "base/random.h"
 #include "base/time.h"
 #include "cluster/membership/codec.h"
-#include "cluster/membership/links.h"
+#include "cluster/membership/contacts/links.h"
 #include "cluster/membership/plan.h"
 
 namespace godwit::membership {
@@ -36,6 +36,8 @@ struct Self {
   bool is_edge = false;  // The node gets no replicas, and `disk` is new for each process.
   // An edge node is dropped when no storage node has heard it for this long.
   Duration edge_patience = std::chrono::minutes(1);
+  // A spread cluster makes the copies of a node anew when it has not reported for this long.
+  Duration recopy_patience = std::chrono::minutes(10);
 };
 
 // One replica of this node. Its id is 0 if the node has none of the group.
@@ -60,12 +62,18 @@ struct Change {
   // Each of these groups gets an empty replica with the id `replica`, in place of what it has.
   std::vector<raft::GroupId> groups;
   raft::ReplicaId replica;
+  // The node keeps nothing of these groups. It may have no replica of one, or a damaged one.
+  std::vector<raft::GroupId> dropped;
 };
 
 class Membership {
  public:
   // A change is asked for during this time, so that it does not begin when nobody expects it.
   static constexpr Duration kRemovalPatience = std::chrono::seconds(10);
+  // Moves pause for this long after each state, so that the next one takes many steps together.
+  static constexpr Duration kMovePause = std::chrono::milliseconds(200);
+  // They pause for this long after a change of the ring, because further nodes may come or go.
+  static constexpr Duration kRingPause = std::chrono::seconds(3);
 
   // `record` is what the disk has. `random` outlives this object.
   Membership(const Self& self, Record record, Random& random);
@@ -85,6 +93,8 @@ class Membership {
   void ask_for_level(Instant now) { level_request_ends_ = now + kRemovalPatience; }
   // Begins the rise to kScaleLevel, unless a member hinders it (plan.h).
   void promise_level();
+  // Asks the meta leader to spread the cluster, and begins the rise to kScaleLevel if that is due.
+  void ask_for_spread(Instant now);
   // Call it before `take_change`.
   void see(LocalFacts facts, Instant now);
   void written();
@@ -96,8 +106,9 @@ class Membership {
   [[nodiscard]] std::vector<std::pair<Address, Report>> take_reports(Instant now) {
     return links_.take_reports(own_report(), record_.state, now);
   }
-  // For an applicant and for an edge node, the result has no next state.
-  [[nodiscard]] Decision decide() const;
+  // For an applicant and for an edge node, the result has no next state. Occasion explains
+  // `proposes`.
+  [[nodiscard]] Decision decide(bool proposes = true) const;
 
   [[nodiscard]] const Self& self() const { return self_; }
   [[nodiscard]] const Record& record() const { return record_; }
@@ -122,7 +133,12 @@ class Membership {
   // Returns the record that this applicant has to write next, which may be the one that it has.
   [[nodiscard]] Record apply_for_membership() const;
   void add_replicas(Change& change) const;
+  void drop_replicas(Change& change);
   void draw_spare();
+  void end_requests();
+  void time_moves();
+  // Keeps facts that change often from causing as many reports and moves.
+  void steady(LocalFacts& facts);
   [[nodiscard]] std::vector<NodeId> reached() const;
   [[nodiscard]] std::optional<Wait> wait_of_edge_applicant() const;
   // See Record::is_orphaned.
@@ -137,9 +153,16 @@ class Membership {
   Links links_;
   LocalFacts facts_;
   raft::ReplicaId spare_;
-  std::optional<Removal> removal_;
-  Instant removal_ends_;
+  Instant now_;  // This is the time of the last `see`.
+  // The list has each node at most once, with the end of its request. Reports carry the first.
+  std::vector<std::pair<Removal, Instant>> removals_;
   std::optional<Instant> level_request_ends_;
+  std::optional<Instant> spread_request_ends_;
+  std::uint64_t timed_version_ = 0;  // The pause of the moves follows this version and this ring.
+  std::vector<NodeId> timed_ring_;
+  Instant moves_resume_ = Instant::min();
+  Instant progress_due_ = Instant::min();
+  Instant lacks_space_until_ = Instant::min();
 };
 
 }  // namespace godwit::membership

@@ -27,6 +27,10 @@ enum class Mutant : std::uint32_t {
   kStopsBeforeSettled = 527,       // A node ends as soon as the placement has no votes for it.
   kVotesNeverReturn = 528,         // Votes are not balanced.
   kReusesEdgeId = 540,             // An edge node gets the id of the former process at its address.
+  kKeepsSpareAfterDrop = 541,      // A shard returns to a node under the id that it had there.
+  kDropsUnsettledReplica = 542,    // A replica is dropped before its vote has moved.
+  kDropsWithTwoCopies = 543,       // A replica is dropped when only two voters have settled.
+  kStopsWithReplicas = 544,        // A node that retires ends before its shards have moved.
 };
 
 }  // namespace godwit::membership

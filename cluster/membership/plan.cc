@@ -5,6 +5,8 @@
 
 #include "cluster/membership/mutant.h"
 #include "cluster/membership/removal.h"
+#include "cluster/membership/spread/moves.h"
+#include "cluster/membership/spread/roster.h"
 #include "cluster/membership/votes.h"
 
 namespace godwit::membership {
@@ -40,21 +42,22 @@ bool replace(raft::Configuration& target, NodeId node, std::optional<raft::Membe
 // A Planner holds the arguments of one call of `plan`.
 class Planner {
  public:
-  Planner(const State& state, const Peers& peers, const Shape& shape)
-      : state_(state), peers_(peers), shape_(shape) {}
+  Planner(const State& state, const Peers& peers, const Shape& shape, Occasion occasion)
+      : state_(state), peers_(peers), shape_(shape), occasion_(occasion) {}
 
   [[nodiscard]] Decision decide() {
     for (const auto step : {&Planner::move_votes, &Planner::mend_members, &Planner::advance_removal,
-                            &Planner::add_node, &Planner::keep_promises, &Planner::raise_level}) {
+                            &Planner::add_nodes, &Planner::move_replicas, &Planner::keep_promises,
+                            &Planner::raise_level}) {
       if (auto next = (this->*step)()) {
         ++next->version;
         if (const Node* outdated = next->level() > state_.level() ? shut_out_by(*next) : nullptr) {
           return {.wait = Wait{Obstacle::kOutdated, outdated->address}};
         }
-        return {.next = std::move(next)};
+        return {std::move(next), step == &Planner::move_replicas ? wait_ : std::nullopt};
       }
     }
-    std::optional<State> next = change_edges();
+    std::optional<State> next = change_edges(state_, peers_, shape_, wait_);
     return {std::move(next), wait_};
   }
 
@@ -137,8 +140,8 @@ class Planner {
   [[nodiscard]] std::optional<State> move_votes() {
     // Nothing can move in a cluster of three that has all its votes, which is the usual one.
     const auto has_learners = [](const auto& target) { return !target.learners().empty(); };
-    if (std::ranges::none_of(state_.placement, has_learners) &&
-        std::ranges::none_of(state_.nodes, &Node::is_retiring)) {
+    if (state_.is_spread() || (std::ranges::none_of(state_.placement, has_learners) &&
+                               std::ranges::none_of(state_.nodes, &Node::is_retiring))) {
       return std::nullopt;
     }
     State next = state_;
@@ -211,8 +214,16 @@ class Planner {
     State next = state_;
     next.last_node = NodeId(state_.last_node.value() + 1);
     const NodeId id = planted(Mutant::kReusesNodeId) ? lost.id : next.last_node;
-    std::ranges::replace(next.nodes, lost, Node{id, lost.place, applicant.disk, lost.address});
+    std::ranges::replace(next.nodes, lost,
+                         Node{id, lost.place, applicant.disk, lost.address, false, lost.zone});
+    std::ranges::replace(next.ring, lost.id, id);
+    for (Goal& goal : next.goals) {
+      std::ranges::replace(goal, lost.id, id);
+    }
     for (std::uint32_t group = 0; group < next.placement.size(); ++group) {
+      if (state_.replica_on(raft::GroupId(group), lost.id) == raft::ReplicaId()) {
+        continue;
+      }
       if (!can_do_without(lost, raft::GroupId(group)) ||
           !replace(next.placement[group], lost.id, raft::Member{applicant.spare, id})) {
         return std::nullopt;
@@ -227,6 +238,7 @@ class Planner {
     for (std::uint32_t number = 0; number < state_.placement.size(); ++number) {
       const raft::GroupId group(number);
       if (report.replicas.at(number) != Condition::kMissing ||
+          state_.replica_on(group, node.id) == raft::ReplicaId() ||
           state_.replica_on(group, node.id) == report.spare || !can_do_without(node, group)) {
         continue;
       }
@@ -256,16 +268,18 @@ class Planner {
   // --- nodes that go -----------------------------------------------------------------------------
 
   [[nodiscard]] std::optional<State> advance_removal() {
-    if (const auto node = std::ranges::find_if(state_.nodes, &Node::is_retiring);
-        node != state_.nodes.end()) {
-      return drop(*node);
+    for (const Node& node : state_.nodes) {
+      if (node.is_retiring && (!state_.is_spread() || may_drop(state_, peers_, node))) {
+        return drop(node);
+      }
     }
     for (const Node& asker : state_.members()) {
       const Report* report = report_of(state_, peers_, asker);
-      if (report != nullptr && report->removal && !judge(*report->removal, state_, peers_)) {
+      if (report != nullptr && report->removal && !judge(*report->removal, state_, peers_) &&
+          !state_.find(report->removal->node)->is_retiring) {
         State next = state_;
         std::ranges::find(next.nodes, report->removal->node, &Node::id)->is_retiring = true;
-        return next;
+        return state_.is_spread() ? with_ring(std::move(next)) : next;
       }
     }
     return std::nullopt;
@@ -297,7 +311,9 @@ class Planner {
 
   // --- nodes that come ---------------------------------------------------------------------------
 
-  [[nodiscard]] std::optional<State> add_node() {
+  // Returns the empty storage nodes at new addresses. "node-9" comes before "node-10".
+  [[nodiscard]] std::vector<Address> applicants() {
+    std::vector<Address> found;
     for (const auto& [address, peer] : peers_) {
       if (peer.contact != Contact::kReports || peer.report.is_edge ||
           state_.find_member(address) != nullptr) {
@@ -305,19 +321,44 @@ class Planner {
       }
       if (const auto obstacle = stranger(nullptr, peer.report); obstacle != Obstacle::kEmpty) {
         wait_for(obstacle, address);
-      } else if (const auto wait = hindrance_of_adding(address, peer.report)) {
+      } else {
+        found.push_back(address);
+      }
+    }
+    std::ranges::stable_sort(found, {}, [](const Address& address) { return address.size(); });
+    return found;
+  }
+
+  // A spread cluster admits all applicants together, and any other one at a time.
+  [[nodiscard]] std::optional<State> add_nodes() {
+    const std::vector<Address> addresses = applicants();
+    if (is_due_to_spread(addresses.size())) {
+      return with_ring(state_);
+    }
+    std::optional<State> next;
+    for (const Address& address : addresses) {
+      const Report& applicant = peers_.at(address).report;
+      const State& before = next ? *next : state_;
+      if (const auto wait = hindrance_of_adding(address, applicant, before.nodes.size())) {
         wait_for(wait->obstacle, wait->address);
-      } else if (auto next = with_node(address, peer.report)) {
+        continue;
+      }
+      next = with_node(before, address, applicant);
+      if (next && !state_.is_spread()) {
         return next;
       }
     }
-    return std::nullopt;
+    return next ? std::optional(with_ring(*std::move(next))) : std::nullopt;
   }
 
   // A member that is down is no obstacle: the new node may be the one that takes its votes.
   [[nodiscard]] std::optional<Wait> hindrance_of_adding(const Address& address,
-                                                        const Report& applicant) const {
-    if (state_.nodes.size() >= kNodesMax && !planted(Mutant::kAdmitsSixth)) {
+                                                        const Report& applicant,
+                                                        std::size_t nodes) const {
+    if (nodes >= kNodesMax) {
+      return Wait{Obstacle::kRingFull, address};
+    }
+    if (nodes >= kEverywhereNodesMax && !state_.is_spread() && !planted(Mutant::kAdmitsSixth)) {
       return Wait{Obstacle::kFull, address};
     }
     if (applicant.lacks_space) {
@@ -332,72 +373,81 @@ class Planner {
     return std::nullopt;
   }
 
-  // The new node begins without votes.
-  [[nodiscard]] std::optional<State> with_node(const Address& address,
+  // The new node begins without votes, and in a spread cluster without replicas.
+  [[nodiscard]] std::optional<State> with_node(State next, const Address& address,
                                                const Report& applicant) const {
-    State next = state_;
-    next.last_node = NodeId(state_.last_node.value() + 1);
+    next.last_node = NodeId(next.last_node.value() + 1);
     next.nodes.push_back(
-        {next.last_node, place_for(address, state_, shape_), applicant.disk, address});
+        {next.last_node, place_for(address, next, shape_), applicant.disk, address});
     std::ranges::sort(next.nodes, {}, &Node::place);
     for (raft::Configuration& target : next.placement) {
-      if (!replace(target, next.last_node, raft::Member{applicant.spare, next.last_node})) {
+      if (!next.is_spread() &&
+          !replace(target, next.last_node, raft::Member{applicant.spare, next.last_node})) {
         return std::nullopt;
       }
     }
     return next;
   }
 
-  // --- edge nodes --------------------------------------------------------------------------------
+  // --- spread clusters ---------------------------------------------------------------------------
 
-  [[nodiscard]] std::optional<State> change_edges() {
-    State next = state_;
-    std::erase_if(next.edges, [&](const Node& edge) {
-      return peer_at(peers_, edge.address).is_gone || state_.find(edge.address) != nullptr;
-    });
-    for (const auto& [address, peer] : peers_) {
-      if (peer.contact == Contact::kReports && peer.report.is_applicant()) {
-        add_edge(address, peer.report, next);
-      }
+  [[nodiscard]] State with_ring(State next) const {
+    if (occasion_.proposes) {
+      renew_ring(peers_, next);
     }
-    ++next.version;
-    ++next.edge_changes;
-    return next.edges != state_.edges ? std::optional(std::move(next)) : std::nullopt;
+    return next;
   }
 
-  // A second attachment under an id ends the first one without waiting for its lease (P-7). No disk
-  // shows that the former process has ended, so each process gets an id of its own.
-  void add_edge(const Address& address, const Report& applicant, State& next) {
-    if (const Node* edge = next.find_edge(address)) {
-      wait_for(edge->disk != applicant.disk ? std::optional(Obstacle::kStillRuns) : std::nullopt,
-               address);
-      return;
+  [[nodiscard]] bool is_due_to_spread(std::size_t applicants) const {
+    const auto asks = [&](const Node& node) {
+      const Report* report = report_of(state_, peers_, node);
+      return report != nullptr && report->needs_spread;
+    };
+    return !state_.is_spread() && state_.level() >= kScaleLevel &&
+           (state_.nodes.size() + applicants > kEverywhereNodesMax ||
+            std::ranges::any_of(state_.nodes, asks) || std::ranges::any_of(state_.edges, asks)) &&
+           has_nodes_to_spread(state_);
+  }
+
+  [[nodiscard]] std::optional<State> move_replicas() {
+    if (!state_.is_spread()) {
+      return std::nullopt;
     }
-    if (!applicant.is_edge || applicant.is_stopping) {
-      return;
+    if (has_stale_ring(state_, peers_)) {
+      return with_ring(state_);
     }
-    if (const auto obstacle = hindrance_of_edge(next, address, shape_)) {
-      wait_for(obstacle, address);
-      return;
+    Moves moves = next_moves(state_, peers_);
+    wait_ = wait_ ? wait_ : moves.wait;
+    if (moves.targets.empty() || !occasion_.may_move) {
+      return std::nullopt;
     }
-    next.last_edge = std::max(kFirstEdgeNode, NodeId(next.last_edge.value() + 1));
-    next.edges.push_back({next.last_edge, Place(), applicant.disk, address});
-    if (const Node* former = planted(Mutant::kReusesEdgeId) ? state_.find_edge(address) : nullptr) {
-      next.edges.back().id = former->id;
-      std::ranges::sort(next.edges, {}, &Node::id);
+    State next = state_;
+    for (auto& [group, target] : moves.targets) {
+      next.placement[group.value()] = std::move(target);
     }
+    return next;
   }
 
   const State& state_;
   const Peers& peers_;
   const Shape& shape_;
+  const Occasion occasion_;
   std::optional<Wait> wait_;
 };
 
 }  // namespace
 
-Decision plan(const State& state, const Peers& peers, const Shape& shape) {
-  return Planner(state, peers, shape).decide();
+Decision plan(const State& state, const Peers& peers, const Shape& shape, Occasion occasion) {
+  return Planner(state, peers, shape, occasion).decide();
+}
+
+bool has_nodes_to_spread(const State& state) {
+  const auto has_votes = [](const raft::Configuration& one) {
+    return one.voters().size() >= kVoters;
+  };
+  return std::cmp_greater_equal(std::ranges::count(state.nodes, false, &Node::is_retiring),
+                                kVoters) &&
+         std::ranges::all_of(state.placement, has_votes);
 }
 
 bool is_admitted(const State& state, const Node& node, const Report& applicant) {
@@ -409,21 +459,6 @@ bool is_admitted(const State& state, const Node& node, const Report& applicant) 
   return node.disk == applicant.disk && !applicant.has_data &&
          is_edge(node.id) == applicant.is_edge &&
          (node.id.value() > state.founders || may_be_founder);
-}
-
-std::optional<Obstacle> hindrance_of_edge(const State& state, const Address& address,
-                                          const Shape& shape) {
-  if (state.find(address) != nullptr || std::ranges::count(shape.seeds, address) > 0) {
-    return Obstacle::kStorageAddress;
-  }
-  if (state.level() < kScaleLevel) {
-    return Obstacle::kLowLevel;
-  }
-  if (state.find_edge(address) != nullptr) {
-    return Obstacle::kStillRuns;
-  }
-  const bool is_full = state.edges.size() >= kEdgesMax || state.last_edge == NodeId(UINT32_MAX);
-  return is_full ? std::optional(Obstacle::kEdgesFull) : std::nullopt;
 }
 
 std::optional<Wait> hindrance_of_rising(const State& state, const Peers& peers) {

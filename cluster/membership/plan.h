@@ -21,29 +21,40 @@
 #include <cstddef>
 #include <optional>
 
+#include "cluster/membership/contacts/edges.h"
 #include "cluster/membership/report.h"
 #include "cluster/membership/wait.h"
 
 namespace godwit::membership {
 
 // If no field is set, there is nothing to do, or a report is about to come. Both are set only if
-// edge nodes come or go while something else waits.
+// replicas move, or edge nodes come or go, while something else waits.
 struct Decision {
   std::optional<State> next;
   std::optional<Wait> wait;
 };
 
+// An Occasion says who plans, and when. It matters only in a spread cluster.
+struct Occasion {
+  // Only the meta leader proposes. The others skip the search for new goals, so their `next` says
+  // no more than that a change is due.
+  bool proposes = true;
+  bool may_move = true;  // Moves pause for a moment after a change (Membership::kMovePause).
+};
+
 // Each decision makes one kind of change, and the first of these that is possible: votes move
-// (votes.h), a member is replaced or renewed, a removal advances (removal.h), a node is added,
-// the feature level rises, any number of edge nodes go and come.
-[[nodiscard]] Decision plan(const State& state, const Peers& peers, const Shape& shape);
+// (votes.h), a member is replaced or renewed, a removal advances (removal.h), the cluster becomes
+// spread, nodes are added, the ring changes, replicas move (spread/moves.h), the feature level
+// rises, any number of edge nodes go and come.
+[[nodiscard]] Decision plan(const State& state, const Peers& peers, const Shape& shape,
+                            Occasion occasion = {});
+
+// Returns whether three nodes stay and every group has three votes. A cluster becomes spread only
+// then, and only at kScaleLevel.
+[[nodiscard]] bool has_nodes_to_spread(const State& state);
 
 // Returns whether the applicant at the node's address is that node, and only has to learn it.
 [[nodiscard]] bool is_admitted(const State& state, const Node& node, const Report& applicant);
-
-// Returns why the state has no room for a further edge node at the address.
-[[nodiscard]] std::optional<Obstacle> hindrance_of_edge(const State& state, const Address& address,
-                                                        const Shape& shape);
 
 // Returns a member that does not report, or does not know kScaleLevel. No node promises then.
 [[nodiscard]] std::optional<Wait> hindrance_of_rising(const State& state, const Peers& peers);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 #include "cluster/membership/mutant.h"
 #include "cluster/membership/votes.h"
@@ -30,6 +31,9 @@ constexpr std::array<RefusalText, RemovalRefusal::kReasons> kRefusalTexts{{
     {"down", " would have to take votes, and is down or stops. Start it, or remove it first."},
     {"incomplete", " would have to take votes, and still copies replicas. Wait until it is ready."},
     {"lacks_space", " would have to take votes, and its disk is nearly full. Make room there."},
+    {"three_copies",
+     " is needed: this cluster keeps three copies of each shard, so three nodes have to stay. Add "
+     "a node first. To go on with one node, restore a backup into it."},
 }};
 
 Reason reason_for(Standing standing) {
@@ -45,6 +49,9 @@ std::optional<RemovalRefusal> judge_others(const Node& node, const State& state,
   std::size_t fit = 0;
   std::optional<RemovalRefusal> refusal;
   for (const Node& other : state.nodes) {
+    if (other.is_retiring) {
+      continue;
+    }
     const Standing standing = standing_of(state, peers, other);
     if (other.id != node.id && standing == Standing::kFit) {
       ++fit;
@@ -79,10 +86,16 @@ std::optional<RemovalRefusal> judge(const Removal& removal, const State& state,
   if (node == nullptr) {
     return RemovalRefusal{Reason::kNoMember};
   }
+  if (node->is_retiring) {
+    return std::nullopt;
+  }
   if (const auto other = std::ranges::find_if(state.nodes, &Node::is_retiring);
-      other != state.nodes.end()) {
-    return other->id == node->id ? std::nullopt
-                                 : std::optional(RemovalRefusal{Reason::kBusy, other->address});
+      other != state.nodes.end() && !state.is_spread()) {
+    return RemovalRefusal{Reason::kBusy, other->address};
+  }
+  if (state.is_spread() &&
+      std::cmp_less_equal(std::ranges::count(state.nodes, false, &Node::is_retiring), kVoters)) {
+    return RemovalRefusal{Reason::kThreeCopies, node->address};
   }
   if (state.nodes.size() == 1) {
     return RemovalRefusal{Reason::kLastNode, node->address};
@@ -91,7 +104,7 @@ std::optional<RemovalRefusal> judge(const Removal& removal, const State& state,
     return RemovalRefusal{Reason::kTooFew, node->address};
   }
   const auto is_other_seed = [&](const Node& other) {
-    return other.id != node->id && index_of(other.place) < kSeeds;
+    return other.id != node->id && !other.is_retiring && index_of(other.place) < kSeeds;
   };
   if (std::ranges::none_of(state.nodes, is_other_seed)) {
     return RemovalRefusal{Reason::kLastSeed, node->address};
@@ -101,6 +114,10 @@ std::optional<RemovalRefusal> judge(const Removal& removal, const State& state,
 
 // The node's own report is not enough: a log may count on its vote in an entry that it has not got.
 bool may_stop_for_good(const State& state, const Peers& peers, const Node& node) {
+  if (state.is_spread()) {
+    return node.is_retiring &&
+           (state.replicas_of(node.id) == 0 || planted(Mutant::kStopsWithReplicas));
+  }
   if (!node.is_retiring || state.votes_of(node.id) > 0) {
     return false;
   }
@@ -111,14 +128,15 @@ bool may_stop_for_good(const State& state, const Peers& peers, const Node& node)
 
 // A node that still runs has clients, which it has to hand over first.
 bool may_drop(const State& state, const Peers& peers, const Node& node) {
-  if (!node.is_retiring || state.votes_of(node.id) > 0) {
+  if (!node.is_retiring ||
+      (state.is_spread() ? state.replicas_of(node.id) : state.votes_of(node.id)) > 0) {
     return false;
   }
   if (planted(Mutant::kDropsBeforeSettled)) {
     return true;
   }
   return report_of(state, peers, node) == nullptr && !is_reached(state, peers, node) &&
-         are_groups_settled(state, peers);
+         (state.is_spread() || are_groups_settled(state, peers));
 }
 
 std::string_view name_of(Reason reason) {

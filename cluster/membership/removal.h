@@ -2,6 +2,7 @@
 //
 //   the node retires ──► its votes are elsewhere, and it stops ──► the state no longer names it
 //
+// In a spread cluster several nodes may retire at once, and each stays until it has no replica.
 // This file decides whether a removal may begin, and when it is complete.
 //
 // The functions are pure.
@@ -27,8 +28,9 @@ struct RemovalRefusal {
     kDown,
     kIncomplete,
     kLacksSpace,
+    kThreeCopies,  // Fewer than three nodes would stay in a spread cluster.
   };
-  static constexpr std::size_t kReasons = 8;
+  static constexpr std::size_t kReasons = 9;
 
   Reason reason = Reason::kNoMember;
   Address address;

@@ -33,4 +33,15 @@ bool is_reached(const State& state, const Peers& peers, const Node& node) {
   });
 }
 
+bool is_complete(const State& state, const Report& report) {
+  for (std::size_t group = 0; group < report.replicas.size(); ++group) {
+    const Condition condition = report.replicas[group];
+    if (condition != Condition::kAbsent && !is_whole(condition) &&
+        (!state.is_spread() || votes_on(state.placement.at(group), report.node))) {
+      return false;
+    }
+  }
+  return true;
+}
+
 }  // namespace godwit::membership

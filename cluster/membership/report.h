@@ -38,8 +38,9 @@ enum class Condition : std::uint8_t {
   kReceives,  // The replica is new, and a snapshot is arriving.
   kMissing,   // The node needs a new replica: it has none, or one that may lack entries (P-13).
   kFollows,   // The replica is filled and gets every entry, but has no vote.
+  kAbsent,    // The node of a spread cluster has no replica, and none is due.
 };
-inline constexpr std::size_t kConditions = 5;
+inline constexpr std::size_t kConditions = 6;
 
 [[nodiscard]] constexpr bool is_whole(Condition condition) {
   return condition == Condition::kVotes || condition == Condition::kFollows;
@@ -54,9 +55,9 @@ struct Removal {
 
 inline constexpr std::size_t kZoneBytesMax = 100;
 // A node exchanges reports with at most this many processes that are neither members nor seeds.
-inline constexpr std::size_t kStrangersMax = 8;
+inline constexpr std::size_t kStrangersMax = kNodesMax;
 // Edge nodes are counted apart, so that they keep no storage node out.
-inline constexpr std::size_t kEdgeStrangersMax = kEdgesMax + kStrangersMax;
+inline constexpr std::size_t kEdgeStrangersMax = kEdgesMax + 8;
 
 struct Report {
   std::uint64_t number = 0;  // Each report of a process has a higher number than the one before.
@@ -87,6 +88,7 @@ struct Report {
   std::optional<State> state;      // The node's state, if the receiver has reported an older one.
   bool is_edge = false;            // The report then has no replicas and no state.
   std::uint64_t edge_changes = 0;  // That of the node's state.
+  bool needs_spread = false;       // An operator has asked for three copies.
 
   [[nodiscard]] bool is_applicant() const { return version == 0; }
   // Returns whether the sender's state differs from `other` at most in its edge nodes.
@@ -113,6 +115,7 @@ struct Peer {
   Report report;  // Only with kReports.
   // The member at this address has said that it stops, or has not reported for a long time.
   bool is_gone = false;
+  bool is_lost = false;  // The storage node has not reported for Self::recopy_patience.
 };
 
 // One node's view of all addresses that it knows, with its own among them.
@@ -130,5 +133,8 @@ using Peers = std::map<Address, Peer>;
                                               const Node& node);
 // Returns whether a storage node that knows the state hears the node.
 [[nodiscard]] bool is_reached(const State& state, const Peers& peers, const Node& node);
+// Returns whether the member has filled the replicas that the cluster counts on. In a spread
+// cluster those are its voters: a replica that comes by a move gets its vote only when it is whole.
+[[nodiscard]] bool is_complete(const State& state, const Report& report);
 
 }  // namespace godwit::membership

@@ -4,6 +4,8 @@
 
 namespace godwit::membership {
 
+bool State::is_in_ring(NodeId node) const { return std::ranges::find(ring, node) != ring.end(); }
+
 const Node* State::find(NodeId node) const {
   const auto found = std::ranges::find(nodes, node, &Node::id);
   return found == nodes.end() ? nullptr : &*found;
@@ -58,6 +60,13 @@ raft::ReplicaId State::replica_on(raft::GroupId group, NodeId node) const {
 std::size_t State::votes_of(NodeId node) const {
   const auto has_vote = [&](const raft::Configuration& target) { return votes_on(target, node); };
   return static_cast<std::size_t>(std::ranges::count_if(placement, has_vote));
+}
+
+std::size_t State::replicas_of(NodeId node) const {
+  const auto has_learner = [&](const raft::Configuration& target) {
+    return std::ranges::count(target.learners(), node, &raft::Member::node) > 0;
+  };
+  return votes_of(node) + static_cast<std::size_t>(std::ranges::count_if(placement, has_learner));
 }
 
 bool votes_on(const raft::Configuration& target, NodeId node) {

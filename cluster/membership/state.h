@@ -21,12 +21,16 @@ namespace godwit::membership {
 
 inline constexpr raft::GroupId kMetaGroup{0};
 
-// A storage node has a replica of every group, so further ones would add more work than they take.
-inline constexpr std::size_t kNodesMax = 5;
+// A spread cluster has at most this many storage nodes. Each has streams to all others.
+inline constexpr std::size_t kNodesMax = 32;
+// In any other cluster each has a replica of every group, so further ones would only add work.
+inline constexpr std::size_t kEverywhereNodesMax = 5;
 // An edge node has no replica, but streams to all other nodes.
 inline constexpr std::size_t kEdgesMax = 32;
 // A group has this many voters, or one in a cluster with fewer nodes (votes.h).
 inline constexpr std::size_t kVoters = 3;
+// The meta group of a spread cluster has up to this many.
+inline constexpr std::size_t kMetaVotersMax = 5;
 
 inline constexpr std::size_t kSeeds = 3;
 
@@ -66,6 +70,7 @@ struct Node {
   DiskId disk{};
   Address address;
   bool is_retiring = false;  // An operator removes the node (removal.h).
+  std::string zone{};        // Only a spread cluster stores what the node has last reported.
 
   [[nodiscard]] bool may_have(const DiskId& other) const {
     return disk == other || disk == kUnknownDisk;
@@ -81,6 +86,9 @@ struct Foundation {
   friend bool operator==(const Foundation&, const Foundation&) = default;
 };
 
+// A Goal lists the nodes that have a group's replicas when all moves are done. The first one leads.
+using Goal = std::vector<NodeId>;
+
 struct State {
   Foundation foundation;
   std::uint64_t version = 0;   // The first is 1, and is in no log.
@@ -92,7 +100,14 @@ struct State {
   std::vector<Node> edges;                     // In the order of their ids. They need kScaleLevel.
   NodeId last_edge;                // The highest id that an edge node has ever got, or 0.
   std::uint64_t edge_changes = 0;  // So many versions have changed nothing but the edge nodes.
+  // The ring orders the storage nodes of a spread cluster (spread/ring.h). It lacks those that
+  // retire, and those that have been silent for so long that their copies are made anew.
+  std::vector<NodeId> ring;
+  std::vector<Goal> goals;  // A spread cluster has one for each group.
 
+  // Returns whether each shard has three copies, instead of one on every node. That is for good.
+  [[nodiscard]] bool is_spread() const { return !ring.empty(); }
+  [[nodiscard]] bool is_in_ring(NodeId node) const;
   // Returns null if the node is not a storage node, or no longer.
   [[nodiscard]] const Node* find(NodeId node) const;
   [[nodiscard]] const Node* find(std::string_view address) const;
@@ -109,6 +124,8 @@ struct State {
   [[nodiscard]] raft::ReplicaId replica_on(raft::GroupId group, NodeId node) const;
   // Returns the number of groups that should have a voter on the node.
   [[nodiscard]] std::size_t votes_of(NodeId node) const;
+  // Returns the number of groups that should have a replica of either kind on the node.
+  [[nodiscard]] std::size_t replicas_of(NodeId node) const;
   // Returns the feature level that a program needs for this state. It never falls.
   [[nodiscard]] std::uint32_t level() const {
     if (stored_level != 0) {

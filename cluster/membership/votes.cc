@@ -169,19 +169,21 @@ class VotePlacer {
   bool is_calm_ = true;      // No vote is on its way, and no fit node lags.
 };
 
-// A LeaderPlacer holds the work of one call of `place_leaders`.
+// A LeaderPlacer chooses a leader for each shard from its candidates.
 class LeaderPlacer {
  public:
-  explicit LeaderPlacer(const State& state) : state_(state) {}
+  LeaderPlacer(const State& state, const std::vector<Goal>& candidates)
+      : state_(state), candidates_(candidates) {}
 
-  [[nodiscard]] std::vector<NodeId> place() && {
-    for (std::size_t group = 1; group < state_.placement.size(); ++group) {
-      const raft::Member leader =
-          std::ranges::min(state_.placement[group].voters(), {}, [&](const raft::Member& voter) {
-            return std::pair(led_[voter.node], state_.find(voter.node)->place);
-          });
-      leaders_.push_back(leader.node);
-      ++led_[leader.node];
+  // The search begins with the first nodes of `former`, as far as they are candidates.
+  [[nodiscard]] std::vector<NodeId> place(const std::vector<Goal>& former) && {
+    for (std::size_t group = 1; group < candidates_.size(); ++group) {
+      const NodeId leader = std::ranges::min(candidates_[group], {}, [&](NodeId node) {
+        const bool is_new = former.empty() || former[group].front() != node;
+        return std::tuple(is_new, led_[node], state_.find(node)->place);
+      });
+      leaders_.push_back(leader);
+      ++led_[leader];
     }
     // An early choice may have taken the only groups in which some node votes.
     while (std::ranges::any_of(state_.nodes, [&](const Node& node) { return relieve(node.id); })) {
@@ -193,6 +195,10 @@ class LeaderPlacer {
   // Searches a chain of nodes, each of which can take a group from the one before, that ends at a
   // node with at least two groups fewer than `busy`. Moves these groups, or returns false.
   bool relieve(NodeId busy) {
+    const std::size_t most = led_[busy];
+    if (std::ranges::none_of(led_, [&](const auto& one) { return one.second + 2 <= most; })) {
+      return false;
+    }
     std::vector<NodeId> reached{busy};
     std::map<NodeId, std::size_t> takes;
     for (std::size_t next = 0; next < reached.size(); ++next) {
@@ -218,8 +224,8 @@ class LeaderPlacer {
     std::map<NodeId, std::size_t> takers;
     for (std::size_t group = 1; group < leaders_.size(); ++group) {
       if (leaders_[group] == leader) {
-        for (const raft::Member& voter : state_.placement[group].voters()) {
-          takers.emplace(voter.node, group);
+        for (const NodeId node : candidates_[group]) {
+          takers.emplace(node, group);
         }
       }
     }
@@ -227,9 +233,23 @@ class LeaderPlacer {
   }
 
   const State& state_;
+  const std::vector<Goal>& candidates_;
   std::vector<NodeId> leaders_{NodeId()};  // The meta group has no chosen leader.
   std::map<NodeId, std::size_t> led_;
 };
+
+// The choice depends on no other group, so that the moves of those change no leader here.
+NodeId leader_in_ring(const State& state, std::size_t group) {
+  const raft::Configuration& target = state.placement[group];
+  if (const NodeId chosen = state.goals[group].front(); votes_on(target, chosen)) {
+    return chosen;
+  }
+  const auto rank = [&](const raft::Member& voter) {
+    const std::size_t turn = (voter.node.value() + (kVoters - 1) * group) % kVoters;
+    return std::tuple(!state.is_in_ring(voter.node), turn, voter.node);
+  };
+  return std::ranges::min(target.voters(), {}, rank).node;
+}
 
 }  // namespace
 
@@ -248,7 +268,7 @@ Standing standing_of(const State& state, const Peers& peers, const Node& node) {
   if (report == nullptr) {
     return Standing::kAbsent;
   }
-  if (!std::ranges::all_of(report->replicas, is_whole)) {
+  if (!is_complete(state, *report)) {
     return Standing::kIncomplete;
   }
   return report->lacks_space ? Standing::kLacksSpace : Standing::kFit;
@@ -259,6 +279,9 @@ std::vector<raft::Configuration> place_votes(const State& state, const Peers& pe
 }
 
 bool is_needed(const State& state, const Peers& peers, const Node& node) {
+  if (state.is_spread()) {
+    return false;
+  }
   const std::vector<raft::Configuration> next = place_votes(state, peers);
   for (std::size_t group = 0; group < next.size(); ++group) {
     if (next[group] != state.placement[group] && votes_on(state.placement[group], node.id)) {
@@ -276,6 +299,28 @@ bool is_needed(const State& state, const Peers& peers, const Node& node) {
          !planted(Mutant::kStopsBeforeSettled);
 }
 
-std::vector<NodeId> place_leaders(const State& state) { return LeaderPlacer(state).place(); }
+std::vector<NodeId> place_leaders(const State& state) {
+  if (state.is_spread()) {
+    std::vector<NodeId> leaders{NodeId()};
+    for (std::size_t group = 1; group < state.placement.size(); ++group) {
+      leaders.push_back(leader_in_ring(state, group));
+    }
+    return leaders;
+  }
+  std::vector<Goal> voters;
+  for (const raft::Configuration& target : state.placement) {
+    std::ranges::transform(target.voters(), std::back_inserter(voters.emplace_back()),
+                           &raft::Member::node);
+  }
+  return LeaderPlacer(state, voters).place({});
+}
+
+void choose_leaders(const std::vector<Goal>& former, State& state) {
+  const std::vector<NodeId> leaders = LeaderPlacer(state, state.goals).place(former);
+  for (std::size_t group = 1; group < leaders.size(); ++group) {
+    Goal& goal = state.goals[group];
+    std::iter_swap(goal.begin(), std::ranges::find(goal, leaders[group]));
+  }
+}
 
 }  // namespace godwit::membership

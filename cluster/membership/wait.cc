@@ -45,7 +45,8 @@ constexpr std::array<ObstacleText, kObstacles> kObstacleTexts{{
      " has not caught up yet, so only one node is known to have everything. The change follows "
      "when it has."},
     {"full",
-     " is not admitted, because a cluster has at most five nodes. Stop it, or make room with "
+     " is not admitted, because a cluster has at most five nodes while each has a copy of "
+     "everything. Upgrade all nodes and run `godwit cluster copies 3`, or make room with "
      "`godwit cluster remove`; a node that is down counts until it is removed."},
     {"lacks_space", " has a disk that is nearly full, so it gets nothing new. Make room there."},
     {"unreached",
@@ -65,6 +66,9 @@ constexpr std::array<ObstacleText, kObstacles> kObstacleTexts{{
     {"storage_address",
      " is the address of a storage node, but an edge node runs there. Correct its cluster.role or "
      "its cluster.self."},
+    {"ring_full",
+     " is not admitted, because a cluster has at most 32 storage nodes. Stop it, or make room with "
+     "`godwit cluster remove`; a node that is down counts until it is removed."},
 }};
 
 }  // namespace

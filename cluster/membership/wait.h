@@ -1,5 +1,5 @@
 // A Wait says why a cluster is not founded, a node is not admitted or removed, or a replica is
-// not renewed.
+// not renewed or moved.
 //
 // The types are values, and the functions are pure.
 #pragma once
@@ -24,7 +24,7 @@ enum class Obstacle : std::uint8_t {
   kOtherCluster,    // The node has the disk of another foundation.
   kRemains,         // The node is an applicant whose directory was used before.
   kBehind,          // The node has a replica that a majority needs, and still catches up.
-  kFull,            // The node is an applicant, and the cluster has kNodesMax nodes.
+  kFull,            // The node is an applicant, and the cluster has kEverywhereNodesMax nodes.
   kLacksSpace,      // The node would get replicas or votes, and its disk is nearly full.
   kUnreached,       // An applicant does not exchange reports with the node.
   kHasData,         // The node ran alone, and another node has data too.
@@ -32,8 +32,9 @@ enum class Obstacle : std::uint8_t {
   kEdgesFull,       // The node is an edge applicant, and the cluster has kEdgesMax edge nodes.
   kLowLevel,        // The node is an edge applicant, and the cluster is below kScaleLevel.
   kStorageAddress,  // An edge node runs at the address of a seed or of a storage node.
+  kRingFull,        // The node is an applicant, and the spread cluster has kNodesMax nodes.
 };
-inline constexpr std::size_t kObstacles = 18;
+inline constexpr std::size_t kObstacles = 19;
 
 struct Wait {
   Obstacle obstacle = Obstacle::kSilent;

@@ -1,4 +1,4 @@
-#include "cluster/membership/founding.h"
+#include "cluster/membership/contacts/founding.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "cluster/membership/founding.h"
+#include "cluster/membership/contacts/founding.h"
 
 #include <algorithm>
 #include <utility>

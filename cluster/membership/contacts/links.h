@@ -26,6 +26,9 @@ class Links {
  public:
   // An unchanged report is repeated at this interval, in case its receiver has dropped it.
   static constexpr Duration kRepeatInterval = std::chrono::seconds(10);
+  // The voters of a spread cluster's meta group pass a state on at once. The other nodes do so when
+  // a member has been behind for this long, and all repeat it at this interval.
+  static constexpr Duration kStateInterval = std::chrono::seconds(1);
 
   // A member is gone when it has not reported for `patience`.
   Links(Address self, Duration patience) : self_(std::move(self)), patience_(patience) {}
@@ -37,6 +40,8 @@ class Links {
   // An edge node that no storage node hears is gone after `patience`. It is gone at once if it has
   // said that it stops, or if another process has its address.
   void look_for_edges(const State& state, Duration patience, Instant now);
+  // A storage node is lost when it has not reported for `patience`. Call it after `look`.
+  void look_for_lost(const State& state, Duration patience, Instant now);
 
   // Notes that this node has reached a process under the address. Only the reports of that process
   // count, so a process that merely claims the name changes nothing.
@@ -46,6 +51,8 @@ class Links {
   void hear(const Address& from, const ProcessId& process, Report report);
   // Notes that the last report to the address may be lost.
   void lost(const Address& address);
+  // Frees the state in the last report from the address.
+  void forget_state(const Address& address);
 
   // Returns the reports that are due. `state` goes to the nodes that have reported an older one.
   [[nodiscard]] std::vector<std::pair<Address, Report>> take_reports(
@@ -70,9 +77,15 @@ class Links {
     std::optional<Instant> quiet_since;   // No report has come since this look.
     std::optional<Instant> absent_since;  // The member has had no valid report since this look.
     bool is_gone = false;
-    NodeId edge;  // The edge node that the last two fields speak of, or 0.
-    std::optional<Report> told;
+    NodeId edge;                 // The edge node that the last two fields speak of, or 0.
+    std::optional<Report> told;  // It lacks the state.
+    bool has_told_state = false;
     Instant repeat_at;
+    // This time is like `absent_since`, but begins anew while this node is cut off.
+    std::optional<Instant> missed_since;
+    bool is_lost = false;
+    std::optional<Instant> state_due;  // The member is behind, and gets the state at this time.
+    std::uint64_t shown_version = 0;
 
     [[nodiscard]] const Report* report() const {
       return contact == Contact::kReports && heard && reporter == process ? &*heard : nullptr;
@@ -84,6 +97,10 @@ class Links {
   // Returns whether a report from this address keeps the number of strangers within its bound.
   [[nodiscard]] bool has_room_for(const Address& address, const Report& report) const;
   void look_for_member(Link& link, const State& state, const Node& node, Instant now) const;
+  // A node that hears no majority of the meta group cannot tell who is silent.
+  [[nodiscard]] bool is_cut_off(const State& state) const;
+  // Returns whether a member that is behind gets the spread state now, and notes that.
+  [[nodiscard]] static bool shows_state(Link& link, const State& state, NodeId self, Instant now);
 
   const Address self_;
   const Duration patience_;

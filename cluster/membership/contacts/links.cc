@@ -1,4 +1,4 @@
-#include "cluster/membership/links.h"
+#include "cluster/membership/contacts/links.h"
 
 #include <algorithm>
 #include <set>
@@ -52,19 +52,32 @@ void Links::look_for_member(Link& link, const State& state, const Node& node, In
                  now - *link.absent_since >= patience_;
 }
 
+bool Links::is_cut_off(const State& state) const {
+  const std::vector<raft::Member>& voters = state.placement.at(kMetaGroup.value()).voters();
+  const auto heard = std::ranges::count_if(state.nodes, [&](const Node& node) {
+    return std::ranges::count(voters, node.id, &raft::Member::node) > 0 &&
+           (node.address == self_ || report_of(state, node) != nullptr);
+  });
+  return 2 * heard <= std::ssize(voters);
+}
+
+void Links::look_for_lost(const State& state, Duration patience, Instant now) {
+  const bool is_deaf = is_cut_off(state);
+  for (auto& [address, link] : links_) {
+    const bool is_missed = link.absent_since && !is_deaf && state.find(address) != nullptr;
+    link.missed_since = is_missed ? std::optional(link.missed_since.value_or(now)) : std::nullopt;
+    link.is_lost = link.missed_since && now - *link.missed_since >= patience;
+  }
+}
+
 void Links::look_for_edges(const State& state, Duration patience, Instant now) {
-  const raft::Configuration& meta = state.placement.at(kMetaGroup.value());
-  std::size_t voters = 0;
   std::set<NodeId> reached;
   for (const Node& node : state.nodes) {
-    const Report* report = report_of(state, node);
-    if (report != nullptr) {
+    if (const Report* report = state.edges.empty() ? nullptr : report_of(state, node)) {
       reached.insert(report->reached.begin(), report->reached.end());
     }
-    voters += (report != nullptr || node.address == self_) && votes_on(meta, node.id) ? 1 : 0;
   }
-  // A node that is cut off cannot tell who is silent, so that time does not count.
-  const bool is_cut_off = 2 * voters <= meta.voters().size();
+  const bool is_deaf = is_cut_off(state);
   for (auto& [address, link] : links_) {
     const Node* edge = state.find_member(address);
     const NodeId id = edge != nullptr && is_edge(edge->id) ? edge->id : NodeId();
@@ -76,8 +89,7 @@ void Links::look_for_edges(const State& state, Duration patience, Instant now) {
       continue;
     }
     const bool was_heard = link.heard && link.heard->disk == edge->disk;
-    const bool may_run =
-        is_cut_off || reached.contains(id) || (was_heard && link.report() != nullptr);
+    const bool may_run = is_deaf || reached.contains(id) || (was_heard && link.report() != nullptr);
     link.absent_since = may_run ? std::nullopt : std::optional(link.absent_since.value_or(now));
     link.is_gone =
         link.absent_since && (link.report() != nullptr || (was_heard && link.heard->is_stopping) ||
@@ -131,6 +143,9 @@ void Links::hear(const Address& from, const ProcessId& process, Report report) {
   if (is_late || (link.report() != nullptr && link.process != process)) {
     return;
   }
+  if (link.heard && link.heard->version != report.version) {
+    link.state_due.reset();
+  }
   link.reporter = process;
   link.heard = std::move(report);
   link.quiet_since.reset();
@@ -142,6 +157,24 @@ void Links::lost(const Address& address) {
   }
 }
 
+void Links::forget_state(const Address& address) {
+  if (Link* link = find(address); link != nullptr && link->heard) {
+    link->heard->state.reset();
+  }
+}
+
+bool Links::shows_state(Link& link, const State& state, NodeId self, Instant now) {
+  const bool is_news =
+      link.shown_version != state.version && votes_on(state.placement.at(kMetaGroup.value()), self);
+  link.state_due = link.state_due.value_or(now + kStateInterval);
+  if (!is_news && now < *link.state_due) {
+    return false;
+  }
+  link.shown_version = state.version;
+  link.state_due = now + kStateInterval;
+  return true;
+}
+
 std::vector<std::pair<Address, Report>> Links::take_reports(const Report& own,
                                                             const std::optional<State>& state,
                                                             Instant now) {
@@ -150,16 +183,24 @@ std::vector<std::pair<Address, Report>> Links::take_reports(const Report& own,
     if (link.contact != Contact::kReports) {
       continue;
     }
-    Report report = own;
     // An earlier version would take the state, and drop its level.
-    if (const Report* heard = link.report(); !own.is_edge && heard != nullptr &&
-                                             heard->version < own.version && state &&
-                                             heard->knows(state->level())) {
-      report.state = state;
+    const Report* heard = link.report();
+    const bool is_behind = !own.is_edge && heard != nullptr && heard->version < own.version &&
+                           state && heard->knows(state->level());
+    // An applicant keeps no state, so each report to it has one.
+    const bool is_paced = is_behind && state->is_spread() && !heard->is_applicant();
+    const bool shows = is_paced ? shows_state(link, *state, own.node, now) : is_behind;
+    if (!is_paced) {
+      link.state_due.reset();
     }
-    if (link.told != report || now >= link.repeat_at) {
-      link.told = report;
+    const bool is_state_due = is_paced ? shows : std::exchange(link.has_told_state, shows) != shows;
+    if (link.told != own || is_state_due || now >= link.repeat_at) {
+      link.told = own;
       link.repeat_at = now + kRepeatInterval;
+      Report report = own;
+      if (shows) {
+        report.state = state;
+      }
       report.number = ++reports_;
       reports.emplace_back(address, std::move(report));
     }
@@ -194,6 +235,7 @@ Peers Links::peers() const {
   for (const auto& [address, link] : links_) {
     Peer& peer = all[address];
     peer.is_gone = link.is_gone;
+    peer.is_lost = link.is_lost;
     if (const Report* report = link.report()) {
       peer.contact = Contact::kReports;
       peer.report = *report;
