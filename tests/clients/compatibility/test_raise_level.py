@@ -108,6 +108,19 @@ class Cluster(LevelTest):
             self.expect_level(1)
         data.check_all(second)
 
+    def test_three_copies_raise_it_unless_a_member_is_away(self):
+        first, second, _ = self.nodes
+        data = self.upgraded()
+        self.stop(second)
+        self.wait(lambda: HINT not in status_of(first).stdout, "the end of the hint")
+        self.assertIn(f"{address_of(second)} does not answer", steer(first, "copies", "3").stderr)
+        second.start()
+        self.expect_level(1)
+        self.expect_hint(first)
+        self.assertIn("all are in their places", steer(first, "copies", "3").stdout)
+        self.expect_level(3)
+        data.check_all(second)
+
     def test_the_release_is_refused_afterwards(self):
         first, second, third = self.nodes
         data = self.upgraded()
