@@ -121,6 +121,7 @@ SUB_ROOMS = {
     "broker/shard_server": "common client replica leader peers payloads members backup server",
     "broker/shard_server/server": "routes",
     "cluster/peer": "support wire flow ports security",
+    "cluster/membership": "contacts spread",
     "cluster/raft": "types state roles",
     "cluster/replica": "ports disk snapshots",
     "storage/rocksdb": "files engine",
