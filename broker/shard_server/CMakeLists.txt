@@ -22,8 +22,8 @@ add_room(shard_server
           server/leader_balancer.cc server/lease_exchange.cc server/local_shards.cc
           server/membership_driver.cc server/performer.cc server/proposer.cc
           server/routes/outline_exchange.cc server/routes/retained_barriers.cc
-    server/routes/route_sources.cc
-          server/routes/witness_exchange.cc server/shard_server.cc server/shard_storage.cc
+    server/storage/route_sources.cc
+          server/routes/witness_exchange.cc server/shard_server.cc server/storage/shard_storage.cc
   HEADERS driver_options.h shard_turn.h
           backup/backup_check.h backup/backup_format.h backup/backup_intake.h backup/backup_rows.h
           backup/backup_source.h backup/backup_window.h backup/backup_calls.h backup/backup_cut.h
@@ -49,6 +49,6 @@ add_room(shard_server
           server/membership_driver.h server/performer.h server/proposer.h
           server/routes/outline_exchange.h server/routes/retained_barriers.h
           server/routes/witness_exchange.h
-          server/shard_server.h server/shard_storage.h
+          server/shard_server.h server/storage/shard_storage.h
   MAY_USE base mqtt access session routing records storage shard raft membership replica
   PACKAGES fmt::fmt)

@@ -141,7 +141,7 @@ class Jobs(unittest.TestCase):
     def test_with_three_copies_the_nodes_are_removed_first_or_the_step_is_refused(self):
         self.run_job("godwit-copies", "cluster: {threeCopies: true}", self.token)
         wait_until(lambda: sum(self.held()) == 3 * SHARDS, "three copies", MOVES_SECONDS)
-        for token, words in (("", "could take the majority of a shard away"), ("godwit_wrong", "cannot be removed: .* 401")):
+        for token, words in (("", "could take the majority of a shard away"), ("godwit_wrong", "cannot be removed: The token")):
             said = self.run_job("godwit-guard", "rolloutGuard: {waitSeconds: 2}", token, status=1)
             self.assertRegex(said, f"refused: .*{words}")
             self.assertEqual(re.findall(r"cluster remove (\S+)", said), ["godwit-3", "godwit-4"])

@@ -319,9 +319,11 @@ std::string ServerCluster::compare_all() {
     }
   }
   const auto is_tidy = [&](std::size_t node) { return stores_only_used_payloads(server(node)); };
-  return until([&] { return std::ranges::all_of(all(), is_tidy); })
-             ? ""
-             : "a node stores other payloads than its shards use";
+  until([&] { return std::ranges::all_of(all(), is_tidy); });
+  for (const std::size_t node : all()) {
+    note_problem(node, is_tidy(node) ? "" : "it stores other payloads than its shards use");
+  }
+  return problem_;
 }
 
 }  // namespace godwit::shard_server

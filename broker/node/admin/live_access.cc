@@ -154,9 +154,9 @@ void LiveAccess::when_in_force(std::function<void()> then) {
 void LiveAccess::set_incomplete(bool is_incomplete) {
   is_incomplete_ = is_incomplete;
   needs_.shards.post([policy = is_incomplete ? access::Policy::allow_all() : state()->policy,
-                      logins = is_incomplete ? nullptr : &needs_.logins](auto& server) {
+                      logins = &needs_.logins, is_incomplete](auto& server) {
     server.set_policy(*policy);
-    server.use(logins);
+    server.use(logins, is_incomplete);
   });
 }
 

@@ -84,12 +84,13 @@ class NodeShards::Here final : public front::ShardPort {
     return says_farewell_ && server.say_farewell();
   }
 
-  // Returns whether this is a new edge node that knows whom to ask for each outline.
+  // Returns whether this is a new process that knows whom to ask for each outline.
   [[nodiscard]] bool loads_outlines() const {
     const shard_server::LocalShards& all = shards_.shard_server_.shards();
-    return all.identity().is_edge && !was_ready_ &&
+    return (all.identity().is_edge || all.identity().is_spread) && !was_ready_ &&
            std::ranges::all_of(all.known(), [&](const shard_server::KnownShard& known) {
-             return all.leader_of(known.id()).has_value();
+             return all.leader_of(known.id()).has_value() ||
+                    (all.holds(known.id()) && all.core(known.id()).leader() != nullptr);
            });
   }
 

@@ -69,6 +69,7 @@ bool Outline::take(const records::OutlinePiece& piece, Instant now, Answers& ans
   });
   index_ = raft::LogIndex(piece.to);
   reached_ = std::max(reached_, index_);
+  clock_.emplace(piece.time, now);
   know(piece.last_epoch, piece.witnesses);
   if (piece.part > 0 && is_whole()) {
     end_load(answers);

@@ -12,6 +12,7 @@
 #include "broker/records/peers/outline.h"
 #include "broker/shard_server/replica/front_feed.h"
 #include "broker/shard_server/replica/front_routes.h"
+#include "broker/shard_server/replica/shard_clock.h"
 
 namespace godwit::shard_server {
 
@@ -43,6 +44,8 @@ class Outline {
   [[nodiscard]] bool is_whole() const { return index_ != raft::LogIndex(); }
   [[nodiscard]] records::Epoch last_epoch() const { return last_epoch_; }
   [[nodiscard]] const std::vector<NodeId>& witnesses() const { return witnesses_; }
+  // Returns nothing until a piece has come.
+  [[nodiscard]] const std::optional<ShardClock>& clock() const { return clock_; }
   void know(records::Epoch last_epoch, std::vector<NodeId> witnesses) {
     last_epoch_ = last_epoch;
     witnesses_ = std::move(witnesses);
@@ -74,6 +77,7 @@ class Outline {
   raft::LogIndex reached_;  // Leases may rely on this entry, even during a load.
   records::Epoch last_epoch_;
   std::vector<NodeId> witnesses_;
+  std::optional<ShardClock> clock_;
   FrontRoutes front_routes_;
   Groups groups_;         // As the fronts have them.
   Groups loaded_groups_;  // These replace them at the end of a load.

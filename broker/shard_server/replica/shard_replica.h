@@ -51,6 +51,7 @@ class ShardReplica {
     effects_.wants_deliveries = false;
   }
   [[nodiscard]] const ShardClock& clock() const { return clock_; }
+  void hear_time(const ShardClock& other, Instant now) { clock_.hear(other.at(now), now); }
   Result<void, shard::ApplyError> apply(const raft::Entry& entry,
                                         const raft::Configuration& configuration, Instant now);
   // Returns the effects of the last applied entry.

@@ -22,7 +22,7 @@
 #include "broker/shard_server/server/lease_exchange.h"
 #include "broker/shard_server/server/local_shards.h"
 #include "broker/shard_server/server/proposer.h"
-#include "broker/shard_server/server/shard_storage.h"
+#include "broker/shard_server/server/storage/shard_storage.h"
 #include "cluster/membership/membership.h"
 #include "cluster/membership/next_configuration.h"
 

@@ -110,7 +110,8 @@ struct Performer::Handlers {
     if (planted(Mutant::kForgetsDueWills) && leadership.attachment() == records::Attachment()) {
       return;
     }
-    if (const auto* will = shard.wills().find(due.will)) {
+    if (const auto* will = shard.wills().find(due.will);
+        will != nullptr && !performer.holds_wills_) {
       performer.router_.to_fronts().tell(
           LaneExchange::kRouter, WillToMatch{local.id, due.session, due.will, will->client_id,
                                              will->user_name, will->message, will->by_password});

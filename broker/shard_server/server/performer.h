@@ -4,6 +4,8 @@
 // Owned by the shard server, used on its thread. Pure.
 #pragma once
 
+#include <utility>
+
 #include "broker/shard_server/server/lane_exchange.h"
 
 namespace godwit::shard_server {
@@ -18,6 +20,8 @@ class Performer {
   // Sends the due wills to a front again, because the former leader's front may not have matched
   // them.
   void resend_wills(LocalShard& local);
+  // Keeps due wills from the fronts, or ends that. Returns whether they were held until now.
+  bool hold_wills(bool holds) { return std::exchange(holds_wills_, holds); }
   // Replies to the attach requests of processes that an earlier entry has attached already.
   void reply_to_attached(LocalShard& local);
 
@@ -31,6 +35,7 @@ class Performer {
   const ServerIdentity& identity_;
   AnswerRouter& router_;
   LaneExchange& lanes_;
+  bool holds_wills_ = false;
 };
 
 }  // namespace godwit::shard_server

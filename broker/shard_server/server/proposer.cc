@@ -9,6 +9,18 @@
 
 namespace godwit::shard_server {
 
+void Proposer::use(const access::Logins* logins, bool is_incomplete) {
+  rules_.logins = is_incomplete ? nullptr : logins;
+  if (!performer_.hold_wills(is_incomplete)) {
+    return;
+  }
+  for (LocalShard& local : shards_) {
+    if (local.leadership) {
+      performer_.resend_wills(local);
+    }
+  }
+}
+
 void Proposer::set_policy(const access::Policy& policy) {
   rules_.policy = policy;
   for (LocalShard& local : shards_) {

@@ -22,7 +22,7 @@ class Proposer {
         rules_{.counts_late_acks = !shards.identity().is_clustered} {}
 
   // These functions set the LeaderRules; ShardServer describes the first two.
-  void use(const access::Logins* logins) { rules_.logins = logins; }
+  void use(const access::Logins* logins, bool is_incomplete);
   void set_policy(const access::Policy& policy);
   void set_has_room(bool has_room) { rules_.has_room = has_room; }
   // Notes that a node has connected, and whether its version understands a leader's verdicts.

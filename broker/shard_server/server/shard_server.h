@@ -16,7 +16,7 @@
 #include "broker/shard_server/server/batch_exchange.h"
 #include "broker/shard_server/server/leader_balancer.h"
 #include "broker/shard_server/server/membership_driver.h"
-#include "broker/shard_server/server/shard_storage.h"
+#include "broker/shard_server/server/storage/shard_storage.h"
 
 namespace godwit::shard_server {
 
@@ -34,8 +34,11 @@ class ShardServer final : private replica::StateMachine, private replica::Observ
   // In a cluster, the owner starts this role, and tells it about links and reports.
   [[nodiscard]] MembershipDriver& members() { return members_; }
 
-  // `logins` outlives the last turn; it may be null.
-  void use(const access::Logins* logins) { proposer_.use(logins); }
+  // `logins` outlives the last turn; it may be null. While stored users and rules may be missing,
+  // no user counts as gone, and due wills wait.
+  void use(const access::Logins* logins, bool is_incomplete = false) {
+    proposer_.use(logins, is_incomplete);
+  }
   // Sets the rules that decide which messages the shards led here queue. Until the first call,
   // every message is queued.
   void set_policy(const access::Policy& policy) { proposer_.set_policy(policy); }

@@ -11,12 +11,14 @@ read_cluster() {
 
 shows() { printf %s "$page" | grep -q "$1"; }
 
-# Takes a route below cluster/, and JSON. Sets $answer, and fails unless the node agrees.
+# Takes a route below cluster/, and JSON. Fails with the reason in $answer unless the node agrees.
 ask() {
   answer=$(echo "Authorization: Bearer $(cat "$TOKEN_FILE")" |
     curl --silent --show-error --max-time 30 --noproxy '*' --header @- --write-out ' %{http_code}' \
       --header 'Content-Type: application/json' --data "$2" "$node/api/v1/cluster/$1" 2>&1) || true
-  case ${answer##* } in 2??) ;; *) return 1 ;; esac
+  case ${answer##* } in 2??) return 0 ;; esac
+  answer=$(printf %s "${answer% *}" | sed -E 's/.*"detail":"(([^"\\]|\\.)*)".*/\1/; s/\.$//')
+  return 1
 }
 
 # Fails, and prints nothing, if the line is the same as the last one.

@@ -42,7 +42,7 @@ find_members() {
   done
 }
 
-# Asks for all removals together, so that no shard moves twice. Sets $obstacle until all have begun.
+# Asks for all removals together, so that no shard moves twice. Sets $obstacle if one is refused.
 begin_removals() {
   obstacle=''
   for pod in $members; do
@@ -52,9 +52,7 @@ begin_removals() {
       refuse "it could take the majority of a shard away, and the Job has no token to remove nodes"
     elif shows '"outage":{'; then
       obstacle="some shards have no leader"
-    elif ask remove "{\"name\":\"$pod\"}"; then
-      obstacle=${obstacle:-"the removal of $pod has not begun"}
-    else
+    elif ! ask remove "{\"name\":\"$pod\"}"; then
       obstacle="$pod cannot be removed: $answer"
     fi
   done

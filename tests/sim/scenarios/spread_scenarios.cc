@@ -100,15 +100,19 @@ TEST_F(Spread, routes_groups_and_retained_messages_can_end_after_a_move) {
     Bytes raw;
     cluster_.send(reader, make_unsubscribe(raw, filter));
   }
+  pass(5);  // The shards forget the node that has left.
+  const auto entries = [&] {
+    std::uint64_t sum = 0;
+    for (const shard_server::KnownShard& known : server(holders_[0]).shards().known()) {
+      sum += known.applied().value();
+    }
+    return sum;
+  };
+  const std::uint64_t before = entries();
+  publish_both();
+  EXPECT_EQ(entries(), before);
   for (TestClient* one : publishers) {
     one->packets.clear();
-  }
-  publish_both();
-  for (TestClient* one : publishers) {
-    for (int count = 0; count < 2; ++count) {
-      EXPECT_EQ(one->expect<mqtt::PublishAck>().reason_code,
-                mqtt::ReasonCode::kNoMatchingSubscribers);
-    }
     cluster_.subscribe(*one, "+", mqtt::Qos::kAtLeastOnce);
     EXPECT_EQ(received(*one), Texts{"kept"});
   }
@@ -143,6 +147,17 @@ TEST_F(Spread, a_namesake_gets_no_session_that_is_newer_than_the_outline) {
     server(place).shards().change_users({{"alice", "one"}}, {{"alice", "two"}});
   }
   EXPECT_FALSE(resumes());
+}
+
+TEST_F(Spread, a_will_waits_until_its_leader_has_all_stored_users_and_rules) {
+  TestClient& reader = subscriber(0, 1, "will");
+  server(leader_of(0)).use(nullptr, true);
+  cluster_.connect(0, name_in(0), {.will = WillSpec()}).drop();
+  pass(1);
+  EXPECT_FALSE(reader.has_packets());
+  server(leader_of(0)).use(nullptr, false);
+  pass(1);
+  EXPECT_EQ(received(reader), Texts{"gone"});
 }
 
 TEST_F(Spread, three_dead_nodes_of_seven_hold_up_no_suback_if_three_witnesses_live) {

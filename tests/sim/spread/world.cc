@@ -20,6 +20,7 @@ class World {
   World(std::uint64_t seed, bool readable)
       : chance_(~seed),
         has_faults_(seed % 4 != 1),
+        spares_fault_(seed % 4 != 2),
         stage_({.seed = seed,
                 .readable = readable,
                 .places = kPlaces,
@@ -65,6 +66,7 @@ class World {
     stage_.is_planned = !has_faults_;
     if (has_faults_) {
       faults_left_ = 1 + below(kFaultsPerChangeMax);
+      strikes_drop_ = spares_fault_;
       cluster_.set_faults({.frames_lost = chance_.one_in(3) ? below(5) : 0,
                            .peer_batches_lost = chance_.one_in(3) ? below(3) : 0,
                            .delay_max = milliseconds(20 * below(3))});
@@ -98,7 +100,9 @@ class World {
   void strike_at_write(std::size_t place) {
     const replica::Creation& creation = *cluster_.kit(place).creation();
     const bool is_party = !creation.replicas.empty() || !creation.dropped.empty();
-    if (faults_left_ == 0 || !chance_.one_in(is_party ? 4 : 20)) {
+    if (!creation.dropped.empty() && std::exchange(strikes_drop_, false)) {
+      ++faults_left_;
+    } else if (faults_left_ == 0 || !chance_.one_in(is_party ? 4 : 20)) {
       return;
     }
     if (chance_.one_in(3)) {
@@ -144,6 +148,7 @@ class World {
     const Instant calm = cluster_.now() + seconds(10);
     stage_.await("the faults never end", [&] { return cluster_.now() > calm || stage_.rests(); });
     faults_left_ = 0;
+    strikes_drop_ = false;
     cluster_.set_faults({});
     stage_.await("the faults never end", [&] { return back_at_.empty(); });
     stage_.await_rest();
@@ -197,6 +202,7 @@ class World {
   // The disk of a new node is full before it gets anything, or while its first replicas arrive.
   void fill_receiver() {
     const std::size_t faults = std::exchange(faults_left_, 0);
+    strikes_drop_ = false;
     const std::size_t place = grow(1).front();
     const bool is_early = chance_.one_in(2);
     stage_.pass(is_early ? Duration()
@@ -229,9 +235,11 @@ class World {
 
   sim::Chance chance_;
   const bool has_faults_;
+  const bool spares_fault_;  // Drops come last, so each change keeps a fault for its first one.
   Stage stage_;
   shard_server::ServerCluster& cluster_ = stage_.cluster();
   std::size_t faults_left_ = 0;
+  bool strikes_drop_ = false;
   std::map<std::size_t, Instant> back_at_;  // The fault at each of these places ends then.
 };
 

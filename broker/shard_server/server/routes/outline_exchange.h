@@ -9,7 +9,7 @@
 #include "broker/shard_server/server/lane_exchange.h"
 #include "broker/shard_server/server/lease_exchange.h"
 #include "broker/shard_server/server/routes/retained_barriers.h"
-#include "broker/shard_server/server/routes/route_sources.h"
+#include "broker/shard_server/server/storage/route_sources.h"
 
 namespace godwit::shard_server {
 

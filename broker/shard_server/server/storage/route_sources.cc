@@ -1,4 +1,4 @@
-#include "broker/shard_server/server/routes/route_sources.h"
+#include "broker/shard_server/server/storage/route_sources.h"
 
 #include "broker/shard_server/common/mutant.h"
 
@@ -80,6 +80,9 @@ void RouteSources::use_replica(LocalShard& local, Answers& answers) {
   local.kept = known.outline().hand_over();
   if (planted(Mutant::kReplicaTakesOverEarly)) {
     local.kept->until = {};
+  }
+  if (const auto& clock = known.outline().clock()) {
+    local.replica->hear_time(*clock, shards_.now());  // A quiet shard has no new entry (P-14).
   }
   known.follow(local.replica.get());
   end_kept_copy(local, answers);

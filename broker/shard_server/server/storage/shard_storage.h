@@ -13,7 +13,7 @@
 #include "broker/shard_server/peers/incoming_snapshots.h"
 #include "broker/shard_server/peers/peer_nodes.h"
 #include "broker/shard_server/server/local_shards.h"
-#include "broker/shard_server/server/routes/route_sources.h"
+#include "broker/shard_server/server/storage/route_sources.h"
 
 namespace godwit::shard_server {
 

@@ -1,4 +1,4 @@
-#include "broker/shard_server/server/shard_storage.h"
+#include "broker/shard_server/server/storage/shard_storage.h"
 
 #include <utility>
 
