@@ -6,7 +6,7 @@ add_room(records
   HEADERS error.h group_list.h ids.h member_report.h message_record.h payload_ref.h
           session_event.h shard_mail.h commands/itinerary.h
           commands/command.h commands/command_codec.h commands/command_proto.h
-          peers/node_status.h peers/outline.h peers/witness.h
+          peers/group_hint.h peers/node_status.h peers/outline.h peers/witness.h
           peers/peer_batch.h peers/peer_batch_codec.h
           protobuf/field_reader.h protobuf/proto_bytes.h protobuf/scratch.h
           rows/keys.h rows/packed.h rows/row.h rows/row_codec.h

@@ -25,7 +25,7 @@ std::optional<MemberReport> decode_member_report(ByteView payload) {
   news.queue_messages_max = static_cast<std::uint32_t>(reader.number(4));
   news.queue_bytes_max = reader.number(8);
   const bool makes_sense =
-      kind >= 1 && kind <= 4 && strategy <= static_cast<std::uint64_t>(mqtt::kShareStrategyLast);
+      kind >= 1 && kind <= 5 && strategy <= static_cast<std::uint64_t>(mqtt::kShareStrategyLast);
   if (!reader.ok() || reader.left() > 0 || !makes_sense) {
     return std::nullopt;
   }

@@ -17,12 +17,16 @@
 
 namespace godwit::records {
 
+// A group gives a member at most this many messages at a time, because one log entry carries them.
+inline constexpr std::uint16_t kMemberWindowMax = 256;
+
 struct MemberReport {
   enum class Kind : std::uint8_t {
     kConnected = 1,  // The member takes messages from now on.
     kAway = 2,       // The member takes no more messages, but stays in the group.
     kLeft = 3,       // The member has left the group.
-    kFinished = 4    // The member's client has acknowledged some messages.
+    kFinished = 4,   // The member's client has acknowledged some messages.
+    kHolds = 5,      // The member has messages that came straight (from feature level 3 on).
   };
   Kind kind = Kind::kConnected;
   ShardId shard;  // The shard of the member's session.
@@ -31,7 +35,7 @@ struct MemberReport {
   mqtt::ShareStrategy strategy = mqtt::ShareStrategy::kRoundRobin;
   std::uint32_t queue_messages_max = 0;  // The group's queue has limits like a client's queue.
   std::uint64_t queue_bytes_max = 0;
-  // This field belongs to kFinished.
+  // This field is the number of messages of kFinished and kHolds.
   std::uint32_t finished = 0;
   friend bool operator==(const MemberReport&, const MemberReport&) = default;
 };

@@ -95,6 +95,7 @@ struct Effects {
   std::vector<Event> events;
   std::vector<Delivery> deliveries;
   Dropped dropped;
+  std::uint64_t returned = 0;  // Messages that came straight to a member and went to its group.
   std::uint64_t sessions_expired = 0;
   std::uint64_t sessions_abandoned = 0;  // Sessions ended because their user cannot log in.
   bool wants_deliveries = true;          // A follower sends none. `clear` keeps this.
@@ -105,6 +106,7 @@ struct Effects {
     events.clear();
     deliveries.clear();
     dropped = {};
+    returned = 0;
     sessions_expired = 0;
     sessions_abandoned = 0;
   }

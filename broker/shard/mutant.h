@@ -53,6 +53,10 @@ enum class Mutant : std::uint32_t {
   kPayloadUseNotWritten = 344,    // A restart forgets that a message refers to a large payload.
   kSlicesStartAnew = 345,         // A resent broadcast goes again to sessions that have it.
   kLostOwnerForgotten = 346,      // A restart leaves the last sessions of a dead node connected.
+
+  // tests/sim/scenarios finds the first of these bugs, and tests/sim/cluster the second.
+  kStraightNeverCounts = 642,  // A group never learns what a member has got straight.
+  kStraightIsLost = 645,       // A message that comes straight to a member without room is lost.
 };
 
 }  // namespace godwit::shard

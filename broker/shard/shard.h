@@ -187,8 +187,9 @@ class Shard {
   // Gives the message to each group that it names, if the group's session is in this shard.
   void give_to_groups(const records::MessageRecord& message, Published& published);
   // Gives a group's message to its target member, or back to the group if that member cannot take
-  // it.
-  void give_to_member(ByteView record, const records::MessageRecord& message);
+  // it. With `is_straight`, the message has not passed the group's shard.
+  void give_to_member(ByteView record, const records::MessageRecord& message,
+                      bool is_straight = false);
   // Tells the group that the target member does not get this message and can take another. Returns
   // the member's session, or null if that session is no longer a member.
   const DurableSession* free_member(const records::MessageRecord& message);
@@ -203,7 +204,8 @@ class Shard {
   void pass_on(const records::MessageRecord& message, ShardId to, bool later = false);
   // The following methods (commands/members.cc) implement the shared groups of a cluster.
   void tell_groups(const DurableSession& session, records::MemberReport::Kind kind);
-  // Informs the groups of each session whose queue has become full or is empty again.
+  // Informs the groups of each session whose queue has become full or is empty again, or whose
+  // straight messages have begun to count.
   void tell_crowding();
   // On a single node, tells the homes of a session's groups whether its queue has room. The event
   // reaches them through the session's front.

@@ -4,7 +4,7 @@ add_room(shard_server
           backup/backup_rows.cc backup/backup_source.cc backup/backup_cut.cc
           backup/backup_gatherer.cc backup/backup_holder.cc backup/more_shards.cc
           backup/shard_replay.cc
-          client/lane.cc client/shard_client.cc
+          client/group_way.cc client/lane.cc client/shard_client.cc
           common/command_size.cc common/leases.cc common/probe.cc common/witnesses.cc
           leader/leadership.cc leader/proposals.cc leader/queue_guard.cc leader/registrar.cc
           leader/replies.cc leader/slices.cc
@@ -20,15 +20,16 @@ add_room(shard_server
           replica/shard_replica.cc
           server/answer_router.cc server/batch_exchange.cc server/lane_exchange.cc
           server/leader_balancer.cc server/lease_exchange.cc server/local_shards.cc
+          server/routes/group_exchange.cc server/routes/group_hints.cc
           server/membership_driver.cc server/performer.cc server/proposer.cc
           server/routes/outline_exchange.cc server/routes/retained_barriers.cc
-    server/storage/route_sources.cc
-          server/routes/witness_exchange.cc server/shard_server.cc server/storage/shard_storage.cc
+          server/routes/witness_exchange.cc server/shard_server.cc
+          server/storage/route_sources.cc server/storage/shard_storage.cc
   HEADERS driver_options.h shard_turn.h
           backup/backup_check.h backup/backup_format.h backup/backup_intake.h backup/backup_rows.h
           backup/backup_source.h backup/backup_window.h backup/backup_calls.h backup/backup_cut.h
           backup/backup_gatherer.h backup/backup_holder.h backup/more_shards.h backup/shard_replay.h
-          client/lane.h client/namesakes.h client/shard_client.h
+          client/group_way.h client/lane.h client/namesakes.h client/shard_client.h
           common/busy_shards.h common/command_size.h common/leases.h common/mutant.h common/probe.h
           common/refused_publishers.h common/request.h common/settings.h common/witnesses.h
           leader/attached_processes.h leader/entry_times.h leader/leader_rules.h leader/leadership.h
@@ -46,9 +47,10 @@ add_room(shard_server
           replica/outline_history.h replica/shard_clock.h replica/shard_replica.h
           server/answer_router.h server/batch_exchange.h server/lane_exchange.h
           server/leader_balancer.h server/lease_exchange.h server/local_shards.h
+          server/routes/group_exchange.h server/routes/group_hints.h
           server/membership_driver.h server/performer.h server/proposer.h
           server/routes/outline_exchange.h server/routes/retained_barriers.h
-          server/routes/witness_exchange.h
+          server/routes/witness_exchange.h server/storage/route_sources.h
           server/shard_server.h server/storage/shard_storage.h
   MAY_USE base mqtt access session routing records storage shard raft membership replica
   PACKAGES fmt::fmt)

@@ -1,6 +1,7 @@
 #include "broker/front/fanout/forwarding.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "broker/front/common/mutant.h"
 #include "broker/front/fanout/shared/group_storage.h"
@@ -27,6 +28,7 @@ void Forwarding::find(const mqtt::Publish& publish, const PublishSource& source)
   threads_.clear();
   nodes_.clear();
   shards_.clear();
+  only_for_groups_.clear();
   named_.clear();
   loose_groups_.clear();
   const bool others_want_it = needs_.settings.thread_count > 1 ||
@@ -84,6 +86,8 @@ void Forwarding::file(const routing::Destination& destination, mqtt::Qos publish
 void Forwarding::add_shard(ShardId shard) {
   if (std::ranges::find(shards_, shard) == shards_.end()) {
     shards_.push_back(shard);
+  } else {
+    std::erase(only_for_groups_, shard);
   }
 }
 
@@ -97,7 +101,11 @@ void Forwarding::name_group(std::uint64_t group) {
   // Groups beyond the limit get the message from their homes.
   if (named().size() < records::GroupList::kMax) {
     records::add_group(named_, records::GroupId(group));
-    add_shard(GroupStorage::shard_of(group, needs_.settings));
+    const ShardId shard = GroupStorage::shard_of(group, needs_.settings);
+    if (std::ranges::find(shards_, shard) == shards_.end()) {
+      shards_.push_back(shard);
+      only_for_groups_.push_back(shard);
+    }
   }
 }
 
@@ -209,15 +217,24 @@ records::Destinations Forwarding::leave_to_shard(const mqtt::Publish& publish,
   return to;
 }
 
+// `sends_pieces` stands for a cluster at feature level 3.
+bool Forwarding::may_go_straight(const mqtt::Publish& publish) const {
+  constexpr std::size_t kGroupsApartMax = 8;  // Each group costs a copy of the message.
+  return !named_.empty() && needs_.settings.shards.sends_pieces &&
+         needs_.settings.share_strategy == routing::ShareStrategy::kRoundRobin &&
+         publish.qos == mqtt::Qos::kAtLeastOnce && !publish.retain &&
+         named().size() <= kGroupsApartMax && !named().contains(records::kMatchingGroups);
+}
+
 bool Forwarding::hand_to_shards(const mqtt::Publish& publish, const mqtt::Publish* retained,
                                 const PublishSource& source, bool is_fanned_out) {
-  const ShardPublisher::Source from{.tenant = source.tenant,
-                                    .publisher = source.full_hash(needs_.settings),
-                                    .shards = shards_,
-                                    .retained = retained,
-                                    .routed = source.received,
-                                    .groups = named()};
-  const std::uint32_t answers = needs_.shards.answers(publish, from);
+  ShardPublisher::Source from{.tenant = source.tenant,
+                              .publisher = source.full_hash(needs_.settings),
+                              .shards = shards_,
+                              .retained = retained,
+                              .routed = source.received,
+                              .groups = named()};
+  std::uint32_t answers = needs_.shards.answers(publish, from);
   Connection* waits = answers == 0 || source.ticket.whom != FanoutTicket::For::kClient
                           ? nullptr
                           : needs_.connections.find(source.ticket.connection);
@@ -226,6 +243,15 @@ bool Forwarding::hand_to_shards(const mqtt::Publish& publish, const mqtt::Publis
       waits != nullptr && (waits->answered_early || planted(Mutant::kPubackBeforeCommit));
   if (is_early && publish.qos == mqtt::Qos::kAtLeastOnce && !publish.retain) {
     waits = nullptr;
+  }
+  // The shard server may hold such a message, so only one whose client waits is sent apart.
+  if (waits != nullptr && may_go_straight(publish)) {
+    for (const ShardId shard : only_for_groups_) {
+      std::erase(shards_, shard);
+    }
+    from.shards = shards_;
+    from.groups_apart = std::exchange(from.groups, {});
+    answers = needs_.shards.answers(publish, from);
   }
   std::uint64_t pending_ack = 0;
   if (waits != nullptr) {

@@ -83,6 +83,8 @@ class Forwarding {
   // Calls give(parcel, node) for each group that does not get the message from a shard (P-21).
   template <class Give>
   void choose_nodes(const mqtt::Publish& publish, const PublishSource& source, Give give);
+  // Says whether the named groups may get the publish without their shards (P-11).
+  [[nodiscard]] bool may_go_straight(const mqtt::Publish& publish) const;
   // Returns true if it created a pending acknowledgement.
   bool hand_to_shards(const mqtt::Publish& publish, const mqtt::Publish* retained,
                       const PublishSource& source, bool is_fanned_out);
@@ -93,6 +95,7 @@ class Forwarding {
   std::vector<routing::Destination> threads_;
   std::vector<NodeId> nodes_;
   std::vector<ShardId> shards_;
+  std::vector<ShardId> only_for_groups_;     // These of `shards_` have no other subscriber.
   Bytes named_;                              // A GroupList.
   Bytes skipped_;                            // The GroupList that share_out returns.
   std::vector<std::uint64_t> loose_groups_;  // Other matching groups, in a cluster.

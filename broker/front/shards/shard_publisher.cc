@@ -1,5 +1,6 @@
 #include "broker/front/shards/shard_publisher.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "broker/front/shards/message_bytes.h"
@@ -24,7 +25,8 @@ std::uint32_t ShardPublisher::answers(const mqtt::Publish& publish, const Source
   if (publish.qos == mqtt::Qos::kAtMostOnce) {
     return 0;
   }
-  return static_cast<std::uint32_t>(source.shards.size()) + (source.retained != nullptr ? 1U : 0U);
+  return static_cast<std::uint32_t>(source.shards.size() + source.groups_apart.size()) +
+         (source.retained != nullptr ? 1U : 0U);
 }
 
 void ShardPublisher::send(const mqtt::Publish& publish, const Source& source,
@@ -54,6 +56,18 @@ void ShardPublisher::send(const mqtt::Publish& publish, const Source& source,
     }
     link_->enqueue(shard, std::move(its), waiter, source.routed);
   }
+  source.groups_apart.for_each([&](records::GroupId group) {
+    const ShardId shard = records::shard_of(group, link_->shard_count());
+    link_->enqueue(shard, record, waiter, source.routed);
+    records::Publish& sent = link_->mail().publishes.back();
+    sent.group = group;
+    sent.is_second_copy = std::ranges::count(source.shards, shard) > 0;
+    source.groups_apart.for_each([&](records::GroupId other) {
+      if (other < group && records::shard_of(other, link_->shard_count()) == shard) {
+        sent.is_second_copy = true;
+      }
+    });
+  });
 }
 
 void ShardPublisher::send_ordered(const mqtt::Publish& publish, const Source& source,

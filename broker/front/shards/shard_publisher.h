@@ -42,6 +42,8 @@ class ShardPublisher {
     const mqtt::Publish* retained = nullptr;
     Instant routed = {};
     records::GroupList groups = {};  // The matching shared groups that those shards store.
+    // Each of these groups gets a publish of its own, which may go straight to a member (P-11).
+    records::GroupList groups_apart = {};
   };
   // Drops the topic's waiting QoS 0 retained message, because a newer message replaces it.
   void outdate(TenantId tenant, const mqtt::TopicName& topic);

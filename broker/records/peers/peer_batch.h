@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "broker/records/payload_ref.h"
+#include "broker/records/peers/group_hint.h"
 #include "broker/records/peers/node_status.h"
 #include "broker/records/peers/outline.h"
 #include "broker/records/peers/witness.h"
@@ -174,6 +175,8 @@ struct PeerBatch {
   WitnessQuery witness_query;
   WitnessReply witness_reply;
   std::vector<Revocation> revocations;
+  std::vector<GroupQuery> group_queries;
+  std::vector<GroupHint> group_hints;
   // An edge node has closed its last client, and uses no lease again. A storage node sends it back.
   bool is_farewell = false;
 
@@ -185,7 +188,7 @@ struct PeerBatch {
            read_indexes.empty() && node_routes.version == 0 && knows_version == 0 &&
            relayed.empty() && leaders.empty() && outline_requests.empty() &&
            outline_pieces.empty() && witness_query.number == 0 && witness_reply.number == 0 &&
-           revocations.empty() && !is_farewell;
+           revocations.empty() && group_queries.empty() && group_hints.empty() && !is_farewell;
   }
 };
 

@@ -235,6 +235,22 @@ class PeerBatchReader {
     }
   }
 
+  void read_groups(const pb::PeerBatch& from, PeerBatch& peer_batch) {
+    for (const pb::GroupQuery& one : from.group_queries()) {
+      peer_batch.group_queries.push_back({TenantId(one.tenant()), GroupId(one.group_id()),
+                                          one.number(), one.after(), one.awaits_room(),
+                                          one.awaits_lanes()});
+    }
+    for (const pb::GroupHint& one : from.group_hints()) {
+      GroupHint hint{GroupId(one.group_id()), one.number(), one.filter(), {},
+                     one.waiting(),           one.served()};
+      for (const pb::HintedMember& member : one.members()) {
+        hint.members.push_back({member.client_id(), shard(member.shard())});
+      }
+      peer_batch.group_hints.push_back(std::move(hint));
+    }
+  }
+
   void read_routes(pb::NodeRoutes& from, NodeRoutes& routes) {
     routes.version = from.version();
     if (from.has_slice()) {
@@ -426,6 +442,7 @@ Result<PeerBatch, RecordError> decode_peer_batch(ByteView bytes, std::uint16_t s
   reader.read_answers(*from, peer_batch);
   reader.read_outlines(*from, peer_batch);
   reader.read_witnesses(*from, peer_batch);
+  reader.read_groups(*from, peer_batch);
   reader.read_routes(*from->mutable_node_routes(), peer_batch.node_routes);
   reader.read_relayed(*from, peer_batch.relayed);
   for (const pb::NodeStatus& status : from->statuses()) {

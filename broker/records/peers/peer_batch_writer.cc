@@ -292,6 +292,31 @@ void write_witnesses(pb::PeerBatch& to, const PeerBatch& peer_batch) {
   }
 }
 
+void write_groups(pb::PeerBatch& to, const PeerBatch& peer_batch) {
+  for (const GroupQuery& query : peer_batch.group_queries) {
+    pb::GroupQuery& one = *to.add_group_queries();
+    one.set_tenant(query.tenant.value());
+    one.set_group_id(query.group.value());
+    one.set_number(query.number);
+    one.set_after(query.after);
+    one.set_awaits_room(query.awaits_room);
+    one.set_awaits_lanes(query.awaits_lanes);
+  }
+  for (const GroupHint& hint : peer_batch.group_hints) {
+    pb::GroupHint& one = *to.add_group_hints();
+    one.set_group_id(hint.group.value());
+    one.set_number(hint.number);
+    one.set_filter(hint.filter);
+    one.set_waiting(hint.waiting);
+    one.set_served(hint.served);
+    for (const GroupHint::Member& member : hint.members) {
+      pb::HintedMember& named = *one.add_members();
+      named.set_client_id(member.client_id);
+      named.set_shard(member.shard.value());
+    }
+  }
+}
+
 void write(pb::NodeRoute& to, NodeRoute& route) {
   to.set_tenant(route.tenant.value());
   to.set_filter(std::move(route.filter));
@@ -378,6 +403,7 @@ Bytes encode(PeerBatch peer_batch, bool shares_messages) {
   write_questions(to, peer_batch);
   write_outlines(to, peer_batch);
   write_witnesses(to, peer_batch);
+  write_groups(to, peer_batch);
   write_answers(to, peer_batch, shares_messages);
   if (peer_batch.note) {
     write(*to.mutable_note(), *peer_batch.note);

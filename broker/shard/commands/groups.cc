@@ -26,6 +26,13 @@ Member find_member(Sessions& sessions, const MessageRecord& message) {
                                       : sessions.subscription(*session, message.target->filter)};
 }
 
+// Says whether a member holds so much that it should get nothing more straight. The rest of its
+// window takes what a node sends until it hears of that, which is the allowance of two hints.
+bool is_behind(const DurableSession& session) {
+  return session.used >= records::kMemberWindowMax &&
+         session.used + 2U * records::kMemberWindowMax >= session.row.receive_maximum;
+}
+
 }  // namespace
 
 void Shard::operator()(const records::GroupAssign& assign) {
@@ -75,18 +82,29 @@ void Shard::pass_on(const MessageRecord& message, ShardId to, bool later) {
       to, outboxes_.add(to, {.message = std::string(as_text(record)), .time = counters_.time})});
 }
 
-void Shard::give_to_member(ByteView record, const MessageRecord& message) {
+void Shard::give_to_member(ByteView record, const MessageRecord& message, bool is_straight) {
   const auto [session, options] = find_member(sessions_, message);
+  const bool has_room = options && SessionDelivery::sends_at_once(*session);
+  if (options && setup_.is_clustered && (!has_room || is_behind(*session))) {
+    delivery_.count_straight(*session);
+  }
   // A member gets no new message if it is not deliverable(), has left, or may not see the message.
+  // A straight one never waits in its queue, and may have expired (QoS 0).
   if (options && options->qos != mqtt::Qos::kAtMostOnce && session->deliverable() &&
-      !options->is_barred) {
+      !options->is_barred &&
+      (!is_straight || (has_room && message.qos == mqtt::Qos::kAtLeastOnce))) {
     records::QueuedMessage copy = copy_by(*options, message);
-    copy.of_group = true;
+    copy.of_group = !is_straight;
     give(*session, record, std::move(copy));
     return;
   }
-  free_member(message);
-  if (!planted(Mutant::kReturnIsLost)) {
+  if (is_straight) {
+    tell_crowding();  // The group must know that the member is full before it chooses again.
+    effects_->returned += message.qos == mqtt::Qos::kAtMostOnce ? 0 : 1;
+  } else {
+    free_member(message);
+  }
+  if (!planted(is_straight ? Mutant::kStraightIsLost : Mutant::kReturnIsLost)) {
     give_back({record, counters_.time});
   }
 }

@@ -25,9 +25,16 @@ namespace {
 // limits apply to a group without members.
 constexpr auto kUnclaimedMax = std::chrono::minutes(1);
 constexpr std::uint32_t kUnclaimedMessagesMax = 10'000;
-// A member has at most this many messages at a time, because one log entry carries them.
-constexpr std::uint16_t kWindowMax = 256;
 constexpr std::uint64_t kUnclaimedBytesMax = std::uint64_t{16} << 20U;
+
+std::optional<records::SubscriptionRecord> membership_of(const DurableSession* session,
+                                                         std::string_view filter) {
+  if (session == nullptr || session->row.ended) {
+    return std::nullopt;
+  }
+  const auto found = session->shared.find(filter);
+  return found == session->shared.end() ? std::nullopt : std::optional(found->second);
+}
 
 }  // namespace
 
@@ -55,6 +62,13 @@ void Shard::tell_crowding() {
       }
     }
   }
+  for (const auto& [whose, count] : delivery_.take_counted()) {
+    const DurableSession* session = sessions_.find(whose.first);
+    if (const auto options = membership_of(session, whose.second)) {
+      tell_group(*session, whose.second, *options,
+                 {.kind = MemberReport::Kind::kHolds, .finished = count});
+    }
+  }
 }
 
 void Shard::tell_room(const DurableSession& session) {
@@ -73,7 +87,7 @@ void Shard::tell_group(const DurableSession& session, std::string_view filter,
     news.kind = MemberReport::Kind::kAway;  // The session stays a member.
   }
   news.shard = setup_.shard;
-  news.window = std::min(session.row.receive_maximum, kWindowMax);
+  news.window = std::min(session.row.receive_maximum, records::kMemberWindowMax);
   news.strategy = options.group->strategy;
   news.queue_messages_max = session.row.queue_messages_max;
   news.queue_bytes_max = session.row.queue_bytes_max;
@@ -92,9 +106,7 @@ void Shard::tell_group(const DurableSession& session, std::string_view filter,
 void Shard::tell_finished(bool later) {
   for (const auto& [whose, count] : delivery_.take_finished()) {
     const DurableSession* session = sessions_.find(whose.first);
-    const auto options = session == nullptr || session->row.ended
-                             ? std::nullopt
-                             : sessions_.subscription(*session, whose.second);
+    const auto options = membership_of(session, whose.second);
     if (options && !planted(Mutant::kFinishedNotTold)) {
       tell_group(*session, whose.second, *options,
                  {.kind = MemberReport::Kind::kFinished, .finished = count}, later);

@@ -43,8 +43,14 @@ void Shard::operator()(const records::PublishBatch& batch) {
     }
     // A message that was accepted before is only acknowledged, not published again (P-2).
     if (sequence >= expected || planted(Mutant::kPublishesRepeats)) {
-      apply_publish(rest.first(rest.size() - messages.left()), *message,
-                    sequence == expected ? lanes_.served(batch.lane) : records::SessionNumber());
+      const ByteView record = rest.first(rest.size() - messages.left());
+      // P-11: a process names a member only in a message that it sends straight.
+      if (message->target && setup_.is_clustered && !records::is_shard_lane(batch.lane)) {
+        give_to_member(record, *message, true);
+      } else {
+        apply_publish(record, *message,
+                      sequence == expected ? lanes_.served(batch.lane) : records::SessionNumber());
+      }
     }
     sequence = records::after(sequence);
   }

@@ -1,5 +1,6 @@
 // This part of SessionDelivery handles messages of shared groups (P-11). Such a message comes to a
 // session from its group and may return there. A group also has a session of its own.
+#include <algorithm>
 #include <utility>
 
 #include "broker/records/group_list.h"
@@ -24,6 +25,26 @@ std::optional<std::string> SessionDelivery::share_of(const QueuedMessage& messag
   const auto record = records::take_record(reader);
   return record && record->target ? std::optional(std::string(record->target->filter))
                                   : std::nullopt;
+}
+
+void SessionDelivery::count_straight(DurableSession& session) {
+  if (session.shared.empty() || planted(Mutant::kStraightNeverCounts)) {
+    return;
+  }
+  const auto from = std::exchange(session.counted_before, session.row.next_sequence);
+  for (Place entry = std::ranges::lower_bound(session.window, from, {}, &InFlight::sequence);
+       entry != session.window.end(); ++entry) {
+    QueuedMessage& message = entry->row.message;
+    if (message.of_group || entry->row.state != WindowState::kAwaitPuback) {
+      continue;
+    }
+    if (auto share = share_of({.body = message.body, .of_group = true})) {
+      ++counted_[{session.number, *std::move(share)}];
+      message.of_group = true;
+      entry->dirty = true;
+      sessions_.touch(session);
+    }
+  }
 }
 
 void SessionDelivery::leave_to_others(const DurableSession& session, QueuedMessage message) {
@@ -108,6 +129,7 @@ void SessionDelivery::hand_on(DurableSession& session, Place entry, AckKind kind
   if (kind == AckKind::kAskAgain && session.aside != nullptr) {
     ask_again(session);
   } else if (kind == AckKind::kNotAllowed && is_there) {
+    count_straight(session);
     if (!planted(Mutant::kForbiddenIsLost)) {
       bodies_.hold(entry->row.message.body);
       unwanted_.push_back(entry->row.message);

@@ -32,6 +32,13 @@ void resend_pubrels(const DurableSession& session, Effects& effects) {
   }
 }
 
+// A new connection gets its full Receive Maximum even if the previous connection left messages
+// without PUBCOMP, because a PUBREL does not count. A client that never sends PUBCOMP gets this
+// extra capacity only once; otherwise the window would grow with each connection.
+std::size_t window_max(const DurableSession& session) {
+  return std::min<std::size_t>(kPacketIdsMax, 2 * std::size_t{session.row.receive_maximum});
+}
+
 }  // namespace
 
 QueuedMessage copy_by(const records::SubscriptionRecord& options,
@@ -108,13 +115,6 @@ std::optional<QueueRow> SessionDelivery::pop(DurableSession& session) {
 }
 
 // --- sending -------------------------------------------------------------------------------------
-
-// A new connection gets its full Receive Maximum even if the previous connection left messages
-// without PUBCOMP, because a PUBREL does not count. A client that never sends PUBCOMP gets this
-// extra capacity only once; otherwise the window would grow with each connection.
-std::size_t SessionDelivery::window_max(const DurableSession& session) {
-  return std::min<std::size_t>(kPacketIdsMax, 2 * std::size_t{session.row.receive_maximum});
-}
 
 bool SessionDelivery::has_room(const DurableSession& session) {
   return session.deliverable() && session.to_resend == 0 &&

@@ -73,6 +73,12 @@ class SessionDelivery {
   // by session and subscription.
   using Finished = std::map<std::pair<records::SessionNumber, std::string>, std::uint32_t>;
   [[nodiscard]] Finished take_finished() { return std::exchange(finished_, {}); }
+  // A message that came straight to a member is in its window like any other, and causes no report.
+  // This makes all such messages count for their groups, as if these had given them. Call it before
+  // one of them may have to go back.
+  void count_straight(DurableSession& session);
+  // Returns how many messages have begun to count. Their groups must be told.
+  [[nodiscard]] Finished take_counted() { return std::exchange(counted_, {}); }
   // Returns the messages of shared groups whose member has left the group, has no room, or may not
   // see them. The caller must release them.
   [[nodiscard]] std::vector<records::QueuedMessage> take_unwanted() {
@@ -88,7 +94,6 @@ class SessionDelivery {
 
   // Assigns the next free packet id (MQTT-2.2.1-4).
   [[nodiscard]] static mqtt::PacketId next_packet_id(DurableSession& session);
-  [[nodiscard]] static std::size_t window_max(const DurableSession& session);
   [[nodiscard]] static bool has_room(const DurableSession& session);
   void fill(DurableSession& session);
   void resend(DurableSession& session);
@@ -136,6 +141,7 @@ class SessionDelivery {
   std::vector<records::QueuedMessage> unwanted_;
   std::vector<records::SessionNumber> crowding_;
   Finished finished_;
+  Finished counted_;
 };
 
 }  // namespace godwit::shard

@@ -56,6 +56,8 @@ struct DurableSession {
   DurableSession* aside = nullptr;
   // Shared subscriptions, by filter. Their messages come through the groups, not by a match here.
   std::map<std::string, records::SubscriptionRecord, std::less<>> shared;
+  // SessionDelivery::count_straight has seen the window before this sequence. That only saves work.
+  records::QueueSequence counted_before;
   // True while wills of the connected client are due or in transit (state/wills.h).
   bool awaits_wills = false;
   bool stored = false;

@@ -25,8 +25,19 @@ void Members::update(One& member, Change change) {
   changed_.insert(member.first);
 }
 
+void Members::count_window(const Row& row, int change) {
+  if (!row.connected) {
+    return;
+  }
+  const auto window = row.strategy == ShareStrategy::kRoundRobin ? row.window : std::uint16_t{0};
+  if ((windows_[window] += change) == 0) {
+    windows_.erase(window);
+  }
+}
+
 void Members::load(std::string_view client_id, records::MemberRow row) {
   const auto [at, is_new] = all_.insert_or_assign(std::string(client_id), std::move(row));
+  count_window(at->second, 1);
   if (has_room(at->second)) {
     ready_.insert(turn_of(*at));
   }
@@ -35,7 +46,7 @@ void Members::load(std::string_view client_id, records::MemberRow row) {
 void Members::hear(const records::MemberReport& news, const records::Target& target) {
   auto member = all_.find(target.client_id);
   if (member == all_.end()) {
-    if (news.kind == Kind::kLeft || news.kind == Kind::kFinished) {
+    if (news.kind == Kind::kLeft || news.kind == Kind::kFinished || news.kind == Kind::kHolds) {
       return;  // The member has left already.
     }
     member = all_.emplace(std::string(target.client_id), Row()).first;
@@ -43,6 +54,7 @@ void Members::hear(const records::MemberReport& news, const records::Target& tar
   if (news.kind == Kind::kLeft) {
     ready_.erase(turn_of(*member));
     changed_.insert(member->first);
+    count_window(member->second, -1);
     all_.erase(member);
     return;
   }
@@ -51,11 +63,17 @@ void Members::hear(const records::MemberReport& news, const records::Target& tar
       row.given -= std::min(row.given, news.finished);
       return;
     }
+    if (news.kind == Kind::kHolds) {
+      row.given += news.finished;
+      return;
+    }
+    count_window(row, -1);
     row.shard = news.shard;
     row.filter = target.filter;
     row.connected = news.kind == Kind::kConnected || planted(Mutant::kMemberNeverAway);
     row.window = std::max<std::uint16_t>(news.window, 1);
     row.strategy = news.strategy;
+    count_window(row, 1);
   });
 }
 
@@ -64,6 +82,7 @@ void Members::remove_all() {
     changed_.insert(member.first);
   }
   ready_.clear();
+  windows_.clear();
   all_.clear();
 }
 

@@ -37,6 +37,23 @@ class Members {
   // Records that the member gets the message at position `turn` of the group's queue.
   void give(const One& member, records::QueueSequence turn);
 
+  // Returns the smallest window of the connected members. It is 0 if there is none, or if one of
+  // them is chosen by a hash.
+  [[nodiscard]] std::uint16_t narrowest_window() const {
+    return windows_.empty() ? std::uint16_t{0} : windows_.begin()->first;
+  }
+  // Visits the members with room in a ring that begins behind `after`, until `visit` returns false.
+  template <class Visit>
+  void visit_ready(std::string_view after, Visit visit) const {
+    auto at = all_.upper_bound(after);
+    for (std::size_t left = all_.size(); left > 0; --left, ++at) {
+      at = at == all_.end() ? all_.begin() : at;
+      if (has_room(at->second) && !visit(*at)) {
+        return;
+      }
+    }
+  }
+
   void remove_all();
 
   [[nodiscard]] bool empty() const { return all_.empty(); }
@@ -60,10 +77,12 @@ class Members {
   // Calls `change` with the member's row, and updates `ready_` and `changed_`.
   template <class Change>
   void update(One& member, Change change);
+  void count_window(const Row& row, int change);
 
   std::map<std::string, Row, std::less<>> all_;  // By client id.
   std::set<Turn> ready_;                         // Members that have room.
   std::set<std::string> changed_;
+  std::map<std::uint16_t, int> windows_;  // So many connected members have each window.
 };
 
 }  // namespace godwit::shard

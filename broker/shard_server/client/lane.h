@@ -61,6 +61,9 @@ class Lane {
   [[nodiscard]] records::LaneSequence end() const {
     return records::after(first_, waiting_.size());
   }
+  [[nodiscard]] bool has_any_before(records::LaneSequence end) const {
+    return !waiting_.empty() && first_ < end;
+  }
   [[nodiscard]] bool has_unsent_before(records::LaneSequence end) const {
     return has_unsent() && records::after(first_, sent_) < end;
   }

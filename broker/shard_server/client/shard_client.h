@@ -36,6 +36,8 @@ class ShardClient {
   void append_to_lane(Publish publish, Instant now, Answers& answers);
   // A leader in this process takes the batches from the lane itself.
   [[nodiscard]] Lane& lane() { return lane_; }
+  [[nodiscard]] const Lane& lane() const { return lane_; }
+  [[nodiscard]] bool refuses_publishes() const { return is_down_ || lane_.is_lost(); }
 
   // Sets the current leader, which may be this node. Empty means that no leader is known.
   void serve(std::optional<NodeId> leader, Answers& answers);

@@ -86,6 +86,10 @@ enum class Mutant : std::uint32_t {
   kCountsNodeRoutesOnce = 382,  // One unsubscribe at QoS 0 removes the whole node's route.
   kRoutesOnlyAtLeader = 383,    // Only the fronts of a shard's leader learn its routes.
   kRetainedOnlyAtLeader = 384,  // Only the leader's fronts learn a shard's retained messages.
+
+  // The scenarios of shared groups find these bugs.
+  kStraightOvertakes = 640,  // A straight message passes one that the group's shard has given out.
+  kQueuedOvertakes = 641,    // A message through the group's shard passes a straight one.
 };
 
 }  // namespace godwit::shard_server

@@ -40,6 +40,8 @@ Probe::Probe(MetricSheet& sheet)
       session_ended_(add_drops(sheet, "session_ended")),
       node_full_(add_drops(sheet, "node_full")),
       overtaken_(add_drops(sheet, "overtaken")),
+      returned_(&sheet.add({kCounter, "godwit_shared_returned_total",
+                            "Messages sent straight to a member that went to its group instead."})),
       relayed_(&sheet.add({kCounter, "godwit_messages_relayed_total",
                            "Messages passed on between two nodes that do not reach each other."})),
       node_routes_differed_(

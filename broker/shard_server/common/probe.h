@@ -59,6 +59,7 @@ class Probe {
     not_authorized_->add(static_cast<std::int64_t>(effects.dropped.not_authorized));
     cleared_->add(static_cast<std::int64_t>(effects.dropped.cleared));
     session_ended_->add(static_cast<std::int64_t>(effects.dropped.session_ended));
+    returned_->add(static_cast<std::int64_t>(effects.returned));
     sessions_expired_->add(static_cast<std::int64_t>(effects.sessions_expired));
     sessions_abandoned_->add(static_cast<std::int64_t>(effects.sessions_abandoned));
   }
@@ -108,6 +109,7 @@ class Probe {
   Metric* session_ended_;
   Metric* node_full_;
   Metric* overtaken_;
+  Metric* returned_;
   Metric* relayed_;
   Metric* node_routes_differed_;
   Metric* sessions_expired_;

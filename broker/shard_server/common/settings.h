@@ -6,6 +6,7 @@
 
 #include "base/encoding/siphash.h"
 #include "base/time.h"
+#include "broker/records/member_report.h"
 #include "broker/records/payload_ref.h"
 #include "broker/records/shard_mail.h"
 #include "cluster/raft/types/ids.h"
@@ -65,6 +66,10 @@ struct ServerLimits {
   std::uint32_t piece_bytes = records::kPieceBytesMax;
   std::size_t copy_bytes_per_second = SIZE_MAX;  // Limit for the payloads of arriving snapshots.
   Duration payload_sweep_interval = std::chrono::seconds(1);
+  // Messages go straight to the members of a shared group after so many have passed its shard, and
+  // only if no connected member has a smaller Receive Maximum than this. Neither is 0.
+  std::uint32_t straight_warm_up = 16;
+  std::uint16_t straight_window_min = records::kMemberWindowMax;
 
   // While other nodes follow its outline, a replica keeps this much of the latest changes to it. A
   // leader keeps up to eight times as much for a node that is behind.

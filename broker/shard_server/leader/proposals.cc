@@ -14,13 +14,21 @@ namespace {
 // An entry takes acknowledgements when so many commands wait.
 constexpr std::size_t kPatientMax = 256;
 
+// Says whether a member has much room, and no group seems to wait for its reports. A wrong guess
+// delays a report by `ack_delay`.
+bool is_served_straight(const shard::DurableSession& session) {
+  return !session.window.empty() && session.used < session.row.receive_maximum / 4U &&
+         !session.window.front().row.message.of_group &&
+         !session.window.back().row.message.of_group;
+}
+
 // Returns true for acknowledgements that only free room in a window, while no message and no shared
 // group waits for that room.
 bool has_time(const records::Command& command, shard::Sessions& sessions) {
   const auto is_calm = [&](const records::Owned& by) {
     const shard::DurableSession* session = sessions.find(by);
     return session != nullptr && session->queue.empty() && session->to_resend == 0 &&
-           session->shared.empty();
+           (session->shared.empty() || is_served_straight(*session));
   };
   const auto is_last = [](const records::Ack& ack) {
     return ack.kind == records::AckKind::kPuback || ack.kind == records::AckKind::kPubcomp;

@@ -102,6 +102,7 @@ void BatchExchange::receive(NodeId from, PeerBatch peer_batch) {
   needs_.witnesses.hear(from, peer_batch);
   read_as_owner(from, peer_batch);
   read_as_leader(from, peer_batch);
+  needs_.groups.hear(from, peer_batch);
 }
 
 void BatchExchange::meet(NodeId node) {

@@ -7,6 +7,7 @@
 
 #include "broker/shard_server/server/lease_exchange.h"
 #include "broker/shard_server/server/proposer.h"
+#include "broker/shard_server/server/routes/group_exchange.h"
 #include "broker/shard_server/server/routes/outline_exchange.h"
 #include "broker/shard_server/server/routes/retained_barriers.h"
 #include "broker/shard_server/server/routes/witness_exchange.h"
@@ -26,6 +27,7 @@ class BatchExchange {
     RetainedBarriers& barriers;
     OutlineExchange& outlines;
     WitnessExchange& witnesses;
+    GroupExchange& groups;
   };
   explicit BatchExchange(const Needs& needs) : needs_(needs) {}
 

@@ -47,8 +47,9 @@ ShardServer::ShardServer(const ServerPorts& ports, const ServerIdentity& identit
       outlines_({shards_, peers_.sessions(), router_, lanes_, leases_, barriers_,
                  storage_.sources(), probe_}),
       witnesses_({shards_, peers_.sessions(), leases_.held(), members_}),
+      groups_({shards_, peers_.sessions(), storage_, router_, leases_}, ports.metrics),
       batches_({shards_, peers_, router_, lanes_, performer_, proposer_, leases_, barriers_,
-                outlines_, witnesses_}) {}
+                outlines_, witnesses_, groups_}) {}
 
 Result<void, shard::ApplyError> ShardServer::add(std::unique_ptr<ShardReplica> replica,
                                                  FoundReplica found) {
@@ -72,14 +73,7 @@ Result<void, shard::ApplyError> ShardServer::add(std::unique_ptr<ShardReplica> r
 void ShardServer::take(records::ShardMail& mail) {
   const Instant now = shards_.now();
   for (Publish& one : mail.publishes) {
-    if (leases_.is_outlived(one)) {
-      router_.to_fronts().tell(one.from, Refused{one.token, Refusal::kUnavailable});
-      continue;
-    }
-    storage_.payloads().intake().shorten(one.record);
-    ShardClient& client = shards_.known().at(one.shard).client();
-    leases_.guard(client.lane(), one);
-    client.append_to_lane(std::move(one), now, router_.to_fronts());
+    groups_.take(std::move(one), now);
   }
   for (const records::NodePublish& message : mail.node_publishes) {
     peers_.bring(message);
@@ -110,6 +104,7 @@ void ShardServer::take(records::ShardMail& mail) {
     barriers_.wait(barrier);
   }
   for (const records::GivenUp& one : mail.given_up) {
+    groups_.give_up(one);
     leases_.give_up(one.sessions, one.front);
   }
   for (records::PayloadAhead& ahead : mail.payloads) {
@@ -210,6 +205,7 @@ void ShardServer::turn() {
     outlines_.follow_votes();
     batches_.ask_own_leaders();
   }
+  groups_.advance(begun);
   if (barriers_.has_readers()) {
     barriers_.ask_leaders(shards_.now());
   }
@@ -280,7 +276,8 @@ Instant ShardServer::next_deadline() const {
   }
   return std::min({leases_.next_deadline(), shards_.driver().next_deadline(),
                    proposer_.next_deadline(), peers_.sessions().next_deadline(),
-                   barriers_.next_deadline(), members_.next_deadline(), storage_.next_deadline()});
+                   barriers_.next_deadline(), members_.next_deadline(), storage_.next_deadline(),
+                   groups_.next_deadline()});
 }
 
 // --- events of the Raft groups -------------------------------------------------------------------
@@ -419,7 +416,7 @@ bool ShardServer::is_idle() const {
     return known.client().is_idle() || (!is_led && !was_led && !somebody_will_lead);
   };
   return std::ranges::all_of(shards_.known(), is_done) && peers_.sessions().is_all_read() &&
-         !balancer_.has_to_hand_over() && !members_.is_needed();
+         !balancer_.has_to_hand_over() && !members_.is_needed() && groups_.is_idle();
 }
 
 }  // namespace godwit::shard_server

@@ -144,6 +144,7 @@ class ShardServer final : private replica::StateMachine, private replica::Observ
   RetainedBarriers barriers_;
   OutlineExchange outlines_;
   WitnessExchange witnesses_;
+  GroupExchange groups_;
   BatchExchange batches_;
 };
 

@@ -43,6 +43,10 @@ inline Layout layout_of(std::uint64_t seed) {
     layout.limits.outline_history_bytes_max = 1 + chance.below(1'000);
     layout.limits.outline_piece_bytes = 1 + chance.below(200);
   }
+  if (seed % 5 != 0) {  // The clients here send few messages, and have small windows.
+    layout.limits.straight_warm_up = 1;
+    layout.limits.straight_window_min = 1;
+  }
   return layout;
 }
 

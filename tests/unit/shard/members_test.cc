@@ -53,6 +53,16 @@ class MembersTest : public testing::Test {
     say_in_lane(records_for(kClusterGroup, all), all.size());
     return heard();
   }
+  // Sends a message to the member "far" as a process does that has a hint.
+  std::vector<std::string> send_straight(const Said& said) {
+    const std::string plain = record(said);
+    BigEndianReader reader(as_bytes(plain));
+    records::MessageRecord message = records::take_record(reader).value();
+    message.target = records::Target{"far", kFilter, kClusterGroup, kShard};
+    hear(other_.apply(records::PublishBatch{ShardKit::lane(), LaneSequence(++sent_straight_),
+                                            std::string(records::shared_record(message))}));
+    return heard();
+  }
   void say_in_lane(std::string messages, std::size_t count) {
     hear(group_.apply(records::PublishBatch{ShardKit::lane(), LaneSequence(published_ + 1),
                                             std::move(messages)}));
@@ -105,6 +115,7 @@ class MembersTest : public testing::Test {
   ShardKit other_{std::size_t{4} << 20U, kMembersShard, true};
   std::vector<std::string> heard_;
   std::uint64_t published_ = 0;
+  std::uint64_t sent_straight_ = 0;
 };
 
 TEST_F(MembersTest, get_messages_in_turn_wherever_they_are) {
@@ -113,6 +124,48 @@ TEST_F(MembersTest, get_messages_in_turn_wherever_they_are) {
   EXPECT_THAT(publish({{"t", "1"}, {"t", "2"}, {"t", "3"}, {"t", "4"}}),
               UnorderedElementsAre("deliver 1 id 1 t:1 q1", "deliver 1 id 1 t:2 q1",
                                    "deliver 1 id 2 t:3 q1", "deliver 1 id 2 t:4 q1"));
+}
+
+TEST_F(MembersTest, report_nothing_of_a_straight_message) {
+  const Owned far = join(other_, "far");
+  const std::uint64_t entries = group_.index();
+  EXPECT_THAT(send_straight({"t", "1"}), ElementsAre("deliver 1 id 1 t:1 q1"));
+  restart();
+  EXPECT_THAT(acknowledge(other_, far, 1), IsEmpty());
+  // This is what a lane makes of a message that has expired.
+  EXPECT_THAT(send_straight({"t", "", mqtt::Qos::kAtMostOnce}), ElementsAre(StartsWith("dropped")));
+  EXPECT_EQ(group_.index(), entries);
+}
+
+TEST_F(MembersTest, leave_straight_messages_to_the_group_while_they_are_full) {
+  const Owned far = join(other_, "far", 1);
+  send_straight({"t", "1"});
+  restart();
+  EXPECT_THAT(send_straight({"t", "2"}), IsEmpty());
+  restart();
+  EXPECT_THAT(send_straight({"t", "3"}), IsEmpty());
+  join(group_, "near", 1);
+  EXPECT_THAT(heard(), ElementsAre("deliver 2 id 1 t:2 q1"));
+  EXPECT_THAT(acknowledge(other_, far, 1), ElementsAre("deliver 1 id 2 t:3 q1"));
+}
+
+TEST_F(MembersTest, give_back_straight_messages_that_they_may_not_see) {
+  const Owned far = join(other_, "far", 1);
+  join(group_, "near");
+  send_straight({"t", "1"});
+  EXPECT_THAT(say(other_, records::Acks{far, {{AckKind::kNotAllowed, mqtt::PacketId(1)}}}),
+              ElementsAre("deliver 2 id 1 t:1 q1"));
+}
+
+TEST_F(MembersTest, give_back_straight_messages_when_they_leave_and_end) {
+  const Owned far = join(other_, "far");
+  join(group_, "near");
+  send_straight({"t", "1"});
+  EXPECT_THAT(say(other_, records::Unsubscribe{far, {std::string(kFilter)}}), IsEmpty());
+  EXPECT_THAT(send_straight({"t", "2"}), ElementsAre("deliver 2 id 1 t:2 q1"));
+  restart();
+  EXPECT_THAT(say(other_, Close{.by = far, .expiry_interval_seconds = 0}),
+              ElementsAre("deliver 2 id 2 t:1 q1"));
 }
 
 // The member's session has number 2 in the group's shard and number 1 in the other shard.
