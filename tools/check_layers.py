@@ -119,7 +119,7 @@ SUB_ROOMS = {
     "broker/session": "tracing",
     "broker/shard": "store state delivery commands maintenance",
     "broker/shard_server": "common client replica leader peers payloads members backup server",
-    "broker/shard_server/server": "routes",
+    "broker/shard_server/server": "storage routes",
     "cluster/peer": "support wire flow ports security",
     "cluster/membership": "contacts spread",
     "cluster/raft": "types state roles",

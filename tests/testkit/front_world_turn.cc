@@ -139,7 +139,7 @@ void FrontWorld::take_mail(Thread& thread, front::Turn& turn) {
   }
   if (std::exchange(thread.stop_asked, false)) {
     const bool takes_wills = is_in_memory_ && &thread == threads_.data();
-    thread.front->stop(takes_wills ? shards_->server().shards().waiting_wills()
+    thread.front->stop(takes_wills ? waiting_wills(shards_->server().shards())
                                    : std::vector<records::WillToMatch>(),
                        turn);
   }

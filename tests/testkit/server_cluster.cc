@@ -276,7 +276,7 @@ void ServerCluster::hear(std::size_t node, const Answers::One& answer) {
 
 ServerCluster::Routes ServerCluster::routes_of(std::size_t node) {
   Routes routes;
-  server(node).shards().for_each_route([&](const RouteTold& route) {
+  for_each_route(server(node).shards(), [&](const RouteTold& route) {
     ++routes[{route.shard, route.filter}];
   });
   return routes;

@@ -25,7 +25,7 @@ WorldShards::WorldShards(const WorldProcess* process, std::uint16_t thread_count
   }
   // As in broker/node/shards/node_shards.cc, no client is admitted before every shard has
   // attached this process.
-  while (!node_->server().shards().have_settled()) {
+  while (!have_settled(node_->server().shards())) {
     node_->turn_alone();
     node_->cycle();
   }
@@ -33,10 +33,10 @@ WorldShards::WorldShards(const WorldProcess* process, std::uint16_t thread_count
 }
 
 void WorldShards::introduce(front::Front& front) {
-  node_->server().shards().for_each_route(
-      [&](const records::RouteTold& route) { front.know_route(route); });
-  node_->server().shards().for_each_group(
-      [&](TenantId tenant, records::GroupId group) { front.know_group(tenant, group); });
+  for_each_route(node_->server().shards(),
+                 [&](const records::RouteTold& route) { front.know_route(route); });
+  for_each_group(node_->server().shards(),
+                 [&](TenantId tenant, records::GroupId group) { front.know_group(tenant, group); });
   for (const shard_server::LocalShard& local : node_->server().shards()) {
     shard::Shard& shard = local.replica->shard();
     const auto read = shard.for_each_retained([&](records::ShardTime time, ByteView record) {

@@ -200,7 +200,7 @@ void NodeShards::start_edge() {
 }
 
 void NodeShards::settle() {
-  while (!shard_server_.shards().have_settled()) {
+  while (!have_settled(shard_server_.shards())) {
     shard_server_.turn();
     if (!shard_server_.shards().failure().empty()) {
       fail_with(shard_server_.shards().failure());
@@ -239,10 +239,10 @@ void NodeShards::connect(std::vector<net::IoMailbox*> mailboxes, Waker& waker) {
 }
 
 void NodeShards::introduce(front::Front& front) {
-  shard_server_.shards().for_each_route(
-      [&](const records::RouteTold& route) { front.know_route(route); });
-  shard_server_.shards().for_each_group(
-      [&](TenantId tenant, records::GroupId group) { front.know_group(tenant, group); });
+  for_each_route(shard_server_.shards(),
+                 [&](const records::RouteTold& route) { front.know_route(route); });
+  for_each_group(shard_server_.shards(),
+                 [&](TenantId tenant, records::GroupId group) { front.know_group(tenant, group); });
   const Instant now = clock_.now();
   for (const shard_server::LocalShard& local : shard_server_.shards()) {
     shard::Shard& shard = local.replica->shard();

@@ -54,7 +54,7 @@ class NodeShards::Here final : public front::ShardPort {
     if (!shards_.is_volatile()) {
       return {};
     }
-    return shards_.shard_server_.shards().waiting_wills();
+    return waiting_wills(shards_.shard_server_.shards());
   }
 
   [[nodiscard]] bool finish() override {

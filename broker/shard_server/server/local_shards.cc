@@ -176,38 +176,6 @@ Holdings LocalShards::holdings() {
   return all;
 }
 
-void LocalShards::for_each_route(const std::function<void(const RouteTold&)>& visit) const {
-  for (const LocalShard& local : all_) {
-    if (!planted(Mutant::kRoutesForgotten)) {
-      for_each_route_of(local.replica->shard(), visit);
-    }
-  }
-}
-
-void LocalShards::for_each_group(
-    const std::function<void(TenantId, records::GroupId)>& visit) const {
-  for (const LocalShard& local : all_) {
-    local.replica->shard().sessions().for_each([&](const shard::DurableSession& session) {
-      if (const auto group = records::group_of(session.row.client_id);
-          group && !session.row.ended) {
-        visit(session.row.tenant, *group);
-      }
-    });
-  }
-}
-
-std::vector<WillToMatch> LocalShards::waiting_wills() const {
-  std::vector<WillToMatch> wills;
-  for (const LocalShard& local : all_) {
-    local.replica->shard().wills().for_each_unpublished(
-        [&](records::WillNumber number, const records::DueWillRow& will) {
-          wills.push_back({local.id, will.session, number, will.client_id, will.user_name,
-                           will.message, will.by_password});
-        });
-  }
-  return wills;
-}
-
 void LocalShards::change_users(const Namesakes::Hashes& left, const Namesakes::Hashes& came) {
   std::vector<records::Epoch> epochs;
   for (const KnownShard& known : known_) {
@@ -217,18 +185,50 @@ void LocalShards::change_users(const Namesakes::Hashes& left, const Namesakes::H
   namesakes_.came(came);
 }
 
-bool LocalShards::have_settled() const {
-  return std::ranges::all_of(all_, [](const LocalShard& local) {
-    return local.leadership && local.leadership->attachment() != records::Attachment() &&
-           !local.replica->shard().outboxes().wait_for_shards() &&
-           local.replica->shard().lanes().lost().empty();
-  });
-}
-
 void LocalShards::fail_with(std::optional<raft::GroupId> group, const std::string& text) {
   if (failure_.empty()) {
     failure_ = fmt::format("{} cannot go on: {}", group ? name_of(*group) : "the node", text);
   }
+}
+
+void for_each_route(const LocalShards& shards, const std::function<void(const RouteTold&)>& visit) {
+  for (const LocalShard& local : shards) {
+    if (!planted(Mutant::kRoutesForgotten)) {
+      for_each_route_of(local.replica->shard(), visit);
+    }
+  }
+}
+
+void for_each_group(const LocalShards& shards,
+                    const std::function<void(TenantId, records::GroupId)>& visit) {
+  for (const LocalShard& local : shards) {
+    local.replica->shard().sessions().for_each([&](const shard::DurableSession& session) {
+      if (const auto group = records::group_of(session.row.client_id);
+          group && !session.row.ended) {
+        visit(session.row.tenant, *group);
+      }
+    });
+  }
+}
+
+std::vector<WillToMatch> waiting_wills(const LocalShards& shards) {
+  std::vector<WillToMatch> wills;
+  for (const LocalShard& local : shards) {
+    local.replica->shard().wills().for_each_unpublished(
+        [&](records::WillNumber number, const records::DueWillRow& will) {
+          wills.push_back({local.id, will.session, number, will.client_id, will.user_name,
+                           will.message, will.by_password});
+        });
+  }
+  return wills;
+}
+
+bool have_settled(const LocalShards& shards) {
+  return std::ranges::all_of(shards, [](const LocalShard& local) {
+    return local.leadership && local.leadership->attachment() != records::Attachment() &&
+           !local.replica->shard().outboxes().wait_for_shards() &&
+           local.replica->shard().lanes().lost().empty();
+  });
 }
 
 }  // namespace godwit::shard_server

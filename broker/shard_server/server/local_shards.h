@@ -169,18 +169,6 @@ class LocalShards {
   [[nodiscard]] auto end() const { return all_.end(); }
   // Counts the busy shards anew, and returns the sum of all.
   [[nodiscard]] Holdings holdings();
-  // Visits the routes of the loaded subscriptions, which fronts must know before their first
-  // publish. Later changes come as RouteTold answers.
-  void for_each_route(const std::function<void(const RouteTold&)>& visit) const;
-  // Visits the shared groups that have a session.
-  void for_each_group(const std::function<void(TenantId, records::GroupId)>& visit) const;
-  // Returns the wills of ended connections that are not published yet.
-  [[nodiscard]] std::vector<WillToMatch> waiting_wills() const;
-  // On a single node, returns whether every shard has attached this process and has taken the
-  // messages that other shards had for it at the start. From then on, no client reads a retained
-  // message while a newer one is on its way to replace it.
-  [[nodiscard]] bool have_settled() const;
-
   // Reports the users who are gone and the new hashes, before anybody logs in with one.
   void change_users(const Namesakes::Hashes& left, const Namesakes::Hashes& came);
   [[nodiscard]] const Namesakes& namesakes() const { return namesakes_; }
@@ -206,5 +194,20 @@ class LocalShards {
   Namesakes namesakes_;
   std::string failure_;
 };
+
+// --- the start and the stop of a node ------------------------------------------------------------
+
+// Visits the routes of the loaded subscriptions, which fronts must know before their first
+// publish. Later changes come as RouteTold answers.
+void for_each_route(const LocalShards& shards, const std::function<void(const RouteTold&)>& visit);
+// Visits the shared groups that have a session.
+void for_each_group(const LocalShards& shards,
+                    const std::function<void(TenantId, records::GroupId)>& visit);
+// Returns the wills of ended connections that are not published yet.
+[[nodiscard]] std::vector<WillToMatch> waiting_wills(const LocalShards& shards);
+// On a single node, returns whether every shard has attached this process and has taken the
+// messages that other shards had for it at the start. From then on, no client reads a retained
+// message while a newer one is on its way to replace it.
+[[nodiscard]] bool have_settled(const LocalShards& shards);
 
 }  // namespace godwit::shard_server

@@ -89,7 +89,7 @@ class ShardServer final : private replica::StateMachine, private replica::Observ
   // --- start and stop --------------------------------------------------------------------------
 
   // Removes the routes from the pending answers, because the fronts get them from
-  // LocalShards::for_each_route.
+  // `for_each_route`.
   void forget_routes_told();
   // Returns whether clients of this node can have sessions in every shard, and all its replicas
   // are whole. Another node may then be stopped.

@@ -17,7 +17,7 @@ records::LaneId far_lane() {
 
 void Routes::begin(ShardServer& server) {
   filters_ = {};
-  server.shards().for_each_route([&](const RouteTold& route) { hear(route); });
+  for_each_route(server.shards(), [&](const RouteTold& route) { hear(route); });
 }
 
 void Routes::hear(const RouteTold& route) {

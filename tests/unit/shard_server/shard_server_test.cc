@@ -140,7 +140,7 @@ TEST_F(ShardServerTest, knows_its_routes_after_a_start) {
   static_cast<void>(node_.round());
   NodeKit again(disk_, 2, node_.now() + std::chrono::seconds(5));
   std::vector<std::string> routes;
-  again.server().shards().for_each_route([&](const RouteTold& route) {
+  for_each_route(again.server().shards(), [&](const RouteTold& route) {
     EXPECT_EQ(route.shard, kHostedShard);
     EXPECT_TRUE(route.add);
     routes.push_back(route.filter);
@@ -405,9 +405,9 @@ TEST_F(ShardServerTest, has_settled_when_every_shard_has_what_is_retained) {
                                make_record("t", "x", mqtt::Qos::kExactlyOnce),
                                {.retained = ShardId(2)}});
   static_cast<void>(node_.round());
-  EXPECT_FALSE(node_.server().shards().have_settled());
+  EXPECT_FALSE(have_settled(node_.server().shards()));
   settle();
-  EXPECT_TRUE(node_.server().shards().have_settled());
+  EXPECT_TRUE(have_settled(node_.server().shards()));
 }
 
 // P-15: the state lags by a second, and is written with other data or without a sync.
