@@ -48,7 +48,6 @@ struct Publish {
   // Unless this is 0, the message is for this shared group of `shard`, which `record` does not name
   // yet. The shard server may send it to a member's shard instead (P-11).
   GroupId group = {};
-  bool is_second_copy = false;  // Another publish brings the message to the sessions of `shard`.
 };
 
 // Tells a front in a cluster that it has been sent every route of a shard up to this log index, or

@@ -1,6 +1,5 @@
 #include "broker/front/shards/shard_publisher.h"
 
-#include <algorithm>
 #include <utility>
 
 #include "broker/front/shards/message_bytes.h"
@@ -59,14 +58,7 @@ void ShardPublisher::send(const mqtt::Publish& publish, const Source& source,
   source.groups_apart.for_each([&](records::GroupId group) {
     const ShardId shard = records::shard_of(group, link_->shard_count());
     link_->enqueue(shard, record, waiter, source.routed);
-    records::Publish& sent = link_->mail().publishes.back();
-    sent.group = group;
-    sent.is_second_copy = std::ranges::count(source.shards, shard) > 0;
-    source.groups_apart.for_each([&](records::GroupId other) {
-      if (other < group && records::shard_of(other, link_->shard_count()) == shard) {
-        sent.is_second_copy = true;
-      }
-    });
+    link_->mail().publishes.back().group = group;
   });
 }
 

@@ -33,6 +33,7 @@ struct NodeStatus {
   std::vector<NodeId> reached;  // The nodes with which this node exchanges peer batches.
   bool is_leaving = false;      // The node is about to stop; nothing new may begin there.
   bool waits_for_disk = false;  // The node has been waiting for its disk for seconds.
+  bool holds_wills = false;     // It may lack stored users and rules, so it should not lead.
   bool lacks_space = false;     // Disk space is low; the node takes no more client messages.
   // These fields describe the node's load.
   std::uint64_t clients = 0;

@@ -94,6 +94,7 @@ NodeStatus read(const pb::NodeStatus& from) {
                     .version = from.version(),
                     .is_leaving = from.is_leaving(),
                     .waits_for_disk = from.waits_for_disk(),
+                    .holds_wills = from.holds_wills(),
                     .lacks_space = from.lacks_space(),
                     .clients = from.clients(),
                     .shards_led = from.shards_led(),

@@ -366,6 +366,7 @@ void write(pb::NodeStatus& to, const NodeStatus& status) {
   }
   to.set_is_leaving(status.is_leaving);
   to.set_waits_for_disk(status.waits_for_disk);
+  to.set_holds_wills(status.holds_wills);
   to.set_lacks_space(status.lacks_space);
   to.set_clients(status.clients);
   to.set_shards_led(status.shards_led);

@@ -35,6 +35,7 @@ void Shard::operator()(const records::PublishBatch& batch) {
   }
   BigEndianReader messages(as_bytes(batch.messages));
   LaneSequence sequence = batch.first;
+  const bool is_of_a_process = setup_.is_clustered && !records::is_shard_lane(batch.lane);
   while (messages.left() > 0) {
     const ByteView rest = as_bytes(batch.messages).subspan(messages.offset());
     const auto message = take_message(messages);
@@ -44,8 +45,14 @@ void Shard::operator()(const records::PublishBatch& batch) {
     // A message that was accepted before is only acknowledged, not published again (P-2).
     if (sequence >= expected || planted(Mutant::kPublishesRepeats)) {
       const ByteView record = rest.first(rest.size() - messages.left());
+      if (is_of_a_process && message->is_for_groups_only) {
+        // The message may be here before the first member's report. One that a shard gives back
+        // ends with its group.
+        message->groups.for_each(
+            [&](records::GroupId id) { static_cast<void>(group_session(message->tenant, id)); });
+      }
       // P-11: a process names a member only in a message that it sends straight.
-      if (message->target && setup_.is_clustered && !records::is_shard_lane(batch.lane)) {
+      if (is_of_a_process && message->target) {
         give_to_member(record, *message, true);
       } else {
         apply_publish(record, *message,

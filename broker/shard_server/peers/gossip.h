@@ -65,11 +65,11 @@ class Gossip {
   [[nodiscard]] bool others_have_space(Instant now) const;
   // Returns whether the voters for which `counts` holds are a majority of every group.
   [[nodiscard]] bool is_majority(const std::function<bool(NodeId)>& counts) const;
-  // Returns whether `node` is a member that is neither stopping nor waiting for its disk.
+  // Returns whether `node` is a member that does not stop, wait for its disk or hold wills.
   [[nodiscard]] bool may_lead(NodeId node) const {
     const auto found = members_.find(node);
     return found != members_.end() && !found->second.status.is_leaving &&
-           !found->second.status.waits_for_disk;
+           !found->second.status.waits_for_disk && !found->second.status.holds_wills;
   }
 
  private:

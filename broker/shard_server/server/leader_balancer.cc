@@ -61,6 +61,7 @@ void LeaderBalancer::say_status(Instant now) {
       shards_, [](const LocalShard& local) { return local.leadership.has_value(); });
   peers_.say({.is_leaving = leaving_,
               .waits_for_disk = waits_for_disk(now),
+              .holds_wills = holds_wills_,
               .shards_led = static_cast<std::uint64_t>(led)});
 }
 
@@ -93,7 +94,7 @@ std::optional<raft::ReplicaId> LeaderBalancer::successor(LocalShard& local) cons
     const auto fit = find(is_fit);
     return fit ? fit : membership::next_leader(group);
   }
-  if (waits_for_disk(now) || gossip.misses_somebody(now)) {
+  if (holds_wills_ || waits_for_disk(now) || gossip.misses_somebody(now)) {
     return find([&](const raft::Member& member) {
       return is_fit(member) && gossip.is_complete(member.node, now);
     });

@@ -27,6 +27,8 @@ class LeaderBalancer {
   void look(Instant now);
   // Makes this node give up all its leaderships.
   void leave();
+  // A node that holds wills leads only the shards for which no other node is fit.
+  void set_holds_wills(bool holds) { holds_wills_ = holds; }
   // Returns whether a shard that is led here has a successor that should lead it.
   [[nodiscard]] bool has_to_hand_over() const;
 
@@ -46,6 +48,7 @@ class LeaderBalancer {
   Instant next_look_ = Instant::min();
   Instant next_hand_over_ = Instant::min();
   bool leaving_ = false;
+  bool holds_wills_ = false;
 };
 
 }  // namespace godwit::shard_server

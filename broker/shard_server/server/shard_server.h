@@ -38,6 +38,7 @@ class ShardServer final : private replica::StateMachine, private replica::Observ
   // no user counts as gone, and due wills wait.
   void use(const access::Logins* logins, bool is_incomplete = false) {
     proposer_.use(logins, is_incomplete);
+    balancer_.set_holds_wills(is_incomplete);
   }
   // Sets the rules that decide which messages the shards led here queue. Until the first call,
   // every message is queued.

@@ -135,6 +135,17 @@ TEST_F(Straight, other_receivers_in_the_shard_of_the_group_get_one_copy) {
   EXPECT_EQ(received(plain).size(), sent_);
 }
 
+TEST_F(Straight, a_message_waits_for_the_report_of_the_first_member) {
+  subscriber(0, 0, "t");
+  TestClient& member = works(client(leader_of(1), 1));
+  cluster_.hold(leader_of(0), leader_of(1), BrokerCluster::Streams::kPeerBatches);
+  push_subscribe(member, filter_);
+  run(10, 0);
+  run(5, 1);
+  cluster_.mend();
+  expect_each_once_in_order();
+}
+
 TEST_F(Straight, a_small_receive_maximum_keeps_the_group_in_its_shard) {
   ConnectSpec careful = persistent_v5();
   careful.receive_maximum = 5;

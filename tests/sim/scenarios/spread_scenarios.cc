@@ -149,14 +149,16 @@ TEST_F(Spread, a_namesake_gets_no_session_that_is_newer_than_the_outline) {
   EXPECT_FALSE(resumes());
 }
 
-TEST_F(Spread, a_will_waits_until_its_leader_has_all_stored_users_and_rules) {
+TEST_F(Spread, a_will_waits_for_a_leader_that_has_all_stored_users_and_rules) {
   TestClient& reader = subscriber(0, 1, "will");
-  server(leader_of(0)).use(nullptr, true);
+  for (const std::size_t place : {0U, 1U, 2U}) {
+    server(place).use(nullptr, true);
+  }
   cluster_.connect(0, name_in(0), {.will = WillSpec()}).drop();
   pass(1);
   EXPECT_FALSE(reader.has_packets());
-  server(leader_of(0)).use(nullptr, false);
-  pass(1);
+  server((leader_of(0) + 1) % 3).use(nullptr, false);
+  pass(5);
   EXPECT_EQ(received(reader), Texts{"gone"});
 }
 

@@ -70,6 +70,7 @@ void GroupExchange::take(Publish publish, Instant now) {
 
 records::LaneSequence GroupExchange::send(Publish publish, const records::GroupHint::Member* member,
                                           std::string_view filter) {
+  needs_.storage.payloads().intake().shorten(publish.record);  // The copy below is short then.
   BigEndianReader reader(as_bytes(publish.record));
   records::MessageRecord message = records::take_record(reader).value();
   Bytes named;
@@ -80,7 +81,7 @@ records::LaneSequence GroupExchange::send(Publish publish, const records::GroupH
   } else {
     records::add_group(named, publish.group);
     message.groups = records::GroupList(named);
-    message.is_for_groups_only = publish.is_second_copy;
+    message.is_for_groups_only = true;
     queued_.increment();
   }
   publish.record = records::shared_record(message);
