@@ -9,7 +9,7 @@ import tempfile
 import unittest
 
 import helm
-from api_stand_in import ApiStandIn
+from api_stand_in import SETS, ApiStandIn
 from built import output_of
 from chart import CHART
 from kit.broker import program, wait_until
@@ -71,6 +71,12 @@ class Rendering(unittest.TestCase):
         unguarded = "replicaCount: 7\nrolloutGuard: {enabled: false}\n"
         self.assert_refused(unguarded, "from 9 to 7 pods could take the majority")
         self.api.dry_run(unguarded + "cluster: {othersRemoved: true}")
+
+    def test_three_copies_are_remembered_below_six_nodes(self):
+        self.api.hold(helm.render("replicaCount: 9"))
+        five, _ = self.api.dry_run("replicaCount: 5")
+        self.api.find(f"{SETS}/godwit").update(spec=five.set["spec"], metadata=five.set["metadata"])
+        self.assert_refused("{replicaCount: 5, persistence: {retention: {whenScaled: Delete}}}", "must be Retain")
 
     def test_the_job_may_delete_no_claim_of_a_pod_that_stays(self):
         for values, names in {"replicaCount: 30": [["data-godwit-30", "data-godwit-31"]], "replicaCount: 32": [],
@@ -138,6 +144,13 @@ class Jobs(unittest.TestCase):
         self.run_job("godwit-guard", "", token="")
         self.assertEqual((len(self.held()), self.api.deleted), (5, []))
 
+    def test_a_sixth_pod_that_starts_is_awaited_and_removed(self):
+        self.api.show_pods("rrrrrd")
+        said = self.run_job("godwit-guard", "replicaCount: 5\nrolloutGuard: {waitSeconds: 5}", self.token)
+        self.assertIn("godwit-5 may still join", said)
+        self.pods.scale_up(6)
+        self.assertIn("godwit-5 is removed", self.run_job("godwit-guard", "replicaCount: 5", self.token))
+
     def test_with_three_copies_the_nodes_are_removed_first_or_the_step_is_refused(self):
         self.run_job("godwit-copies", "cluster: {threeCopies: true}", self.token)
         wait_until(lambda: sum(self.held()) == 3 * SHARDS, "three copies", MOVES_SECONDS)
@@ -149,6 +162,7 @@ class Jobs(unittest.TestCase):
 
         self.assertRegex(self.run_job("godwit-guard", "", self.token), r"\d replicas have to move")
         self.assertEqual(self.held(), [SHARDS] * 3)
+        self.api.show_pods("rrr--")
         self.run_job("godwit-guard", "", token="")  # Helm may have given up, and the upgrade is repeated.
         self.assertEqual(sorted(self.api.deleted), [f"persistentvolumeclaims/data-godwit-{number}" for number in (3, 4)])
 

@@ -1,10 +1,13 @@
 #!/bin/sh
 # These functions speak to the first ready node of $NODE_URLS, with the token in $TOKEN_FILE.
 
-# Sets $node to its URL, and $page to its /cluster. Fails if none is ready.
+# Sets $node to its URL, and $page to its /cluster. Fails if none is ready. A node with an older
+# state than one that was read before is passed over, because it may not know a member.
 read_cluster() {
   for node in $NODE_URLS; do
-    page=$(curl --silent --fail --fail-early --max-time 5 --noproxy '*' "$node/readyz" "$node/cluster") && return
+    page=$(curl --silent --fail --fail-early --max-time 5 --noproxy '*' "$node/readyz" "$node/cluster") || continue
+    version=$(printf %s "$page" | grep -o '"version":[0-9]*' | sed 's/.*://; q')
+    [ "${version:-0}" -ge "${newest:-0}" ] && newest=$version && return
   done
   return 1
 }

@@ -30,15 +30,23 @@ delete_claim() {
   fetch api/v1 "persistentvolumeclaims/data-$1" DELETE || echo "Delete the claim data-$1 yourself: $object"
 }
 
-# Sets $members to the pods that are to go and still have a node.
+# A pod that starts could be admitted, and get votes just before it goes. That of a removed node only restarts.
+may_join() {
+  shows "\"address\":\"$1\\.[^}]*\"state\":\"waits for admission\"" ||
+    { fetch api/v1 "pods/$1" && [ "$object" ] && ! has '"restartCount":[1-9]'; }
+}
+
+# Sets $members to the pods that are to go and still have a node, and $joining to one that may get one.
 find_members() {
-  former=" $members " members=''
+  former=" $members " members='' joining=''
   for number in $(seq $((START + REPLICAS)) $((START + count - 1))); do
-    if [ "$(entry_of "$SET-$number")" ]; then
-      members="$members $SET-$number"
-    else
-      case $former in *" $SET-$number "*) echo "$SET-$number is removed." && delete_claim "$SET-$number" ;; esac
+    pod=$SET-$number
+    if [ "$(entry_of "$pod")" ]; then
+      members="$members $pod"
+      continue
     fi
+    case $former in *" $pod "*) removed="$removed $pod" && echo "$pod is removed." && delete_claim "$pod" ;; esac
+    case "$removed " in *" $pod "*) ;; *) if may_join "$pod"; then joining=$pod; fi ;; esac
   done
 }
 
@@ -59,13 +67,23 @@ begin_removals() {
 }
 
 [ "${count:-0}" -gt "$REPLICAS" ] || exit 0
-members='' moved_at=$(date +%s) clear_at=$(date +%s)
+members='' removed='' began_at=$(date +%s)
+moved_at=$began_at clear_at=$began_at
 while true; do
   obstacle="none of the first three nodes answers as ready on port 9883"
   if read_cluster; then
-    shows '"is_spread":true' || exit 0
+    # From feature level 3 on, a sixth node spreads the cluster.
+    shows '"is_spread":true' || { [ "$count" -gt 5 ] && shows '"level":[3-9]'; } || exit 0
     find_members
-    [ "$members" ] || exit 0
+    shows '"is_spread":true' || members=''
+    if [ -z "$members" ]; then
+      # A pod that finds no machine, or is not admitted, must not block the way back.
+      clear_at=$(date +%s)
+      if [ -z "$joining" ] || [ "$clear_at" -ge $((began_at + WAIT_SECONDS)) ]; then exit 0; fi
+      say_if_new "The change waits: $joining may still join the cluster." || true
+      sleep 1
+      continue
+    fi
     begin_removals
   fi
   now=$(date +%s)

@@ -1,4 +1,8 @@
 {{- $annotations := merge (dict "checksum/pod" (include "godwit.nodePodChecksum" .)) (.Values.statefulSetAnnotations | default dict) }}
+{{- /* A cluster keeps three copies when it shrinks, so later upgrades have to know. */}}
+{{- if include "godwit.isKnownAsSpread" . }}
+  {{- $_ := set $annotations "godwit/copies" "3" }}
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 {{ include "godwit.metadata" (dict "root" . "annotations" $annotations) }}

@@ -1,7 +1,7 @@
 {{/* Returns nothing unless the values or the installed StatefulSet show three copies of each shard. */}}
 {{- define "godwit.isKnownAsSpread" -}}
   {{- $installed := include "godwit.installed" . | fromYaml -}}
-  {{- if or .Values.cluster.threeCopies (gt (max .Values.replicaCount (int $installed.replicas)) 5) }}true{{ end -}}
+  {{- if or .Values.cluster.threeCopies $installed.isSpread (gt (max .Values.replicaCount (int $installed.replicas)) 5) }}true{{ end -}}
 {{- end -}}
 
 {{/* Returns the Secret with the Jobs' token, if there is one. An API with TLS takes none in the clear. */}}
