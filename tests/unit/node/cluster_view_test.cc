@@ -110,6 +110,8 @@ TEST_F(ClusterViewTest, lists_edge_nodes_and_their_applicants_apart) {
 
 TEST_F(ClusterViewTest, numbers_nodes_by_their_places_whatever_their_ids) {
   state_->nodes[0].id = NodeId(5);
+  state_->placement.front() =
+      raft::Configuration::make({.voters = {{raft::ReplicaId(5), NodeId(5)}}}).value();
   state_->version = 2;
   gossip_.add(NodeId(5));
   gossip_.hear({.node = NodeId(3), .version = 1, .reached = {NodeId(2), NodeId(4), NodeId(5)}},
