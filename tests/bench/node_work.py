@@ -5,6 +5,9 @@ a subscription each, and pairs of a publisher and a persistent subscriber at QoS
 same number of messages in flight. A node's figure is divided by the sessions or messages of the whole
 cluster, so it falls if more nodes share the work.
 
+A client of a larger cluster thus has more in flight, which saves system calls. A second load avoids
+that: it has the same number of pairs for each node, and one message in flight for each pair.
+
 A missed target is printed. The exit status is 1 only if a message was lost or a run has failed.
 """
 
@@ -31,10 +34,11 @@ SETTINGS = ("storage.ballast_bytes=0",)
 ROWS = {"replicas": "Replicas of shards", "leaders": "Shards led",
         "session_bytes": "Session memory, bytes a session", "resident_bytes": "Resident memory, bytes a session",
         "disk_bytes": "On disk, bytes a session", "stored_bytes": "Bytes stored a message",
-        "cpu_us": "CPU µs a message", "batches": "Batches a message", "idle_percent": "Idle, % of a core"}
+        "cpu_us": "CPU µs a message", "single_cpu_us": "CPU µs a message, one in flight a client",
+        "batches": "Batches a message", "idle_percent": "Idle, % of a core"}
 TOTALS = {"rate": "All nodes: messages a second", "elections": "All nodes: elections under load"}
 # The mean of nine nodes may be this share of the mean of three.
-TARGETS = {"session_bytes": 0.4, "disk_bytes": 0.4, "stored_bytes": 0.4, "cpu_us": 0.55}
+TARGETS = {"session_bytes": 0.4, "disk_bytes": 0.4, "stored_bytes": 0.4, "cpu_us": 0.55, "single_cpu_us": 0.55}
 IDLE_PERCENT_MAX = 2
 
 
@@ -44,8 +48,12 @@ def measure_cluster(godwit: pathlib.Path, count: int, arguments: argparse.Namesp
             nodes.wait_until_at_rest()
         else:
             shares.spread_and_rest(nodes, str(godwit))
-        return shares.of_idleness(nodes) | shares.of_sessions(nodes, arguments.sessions) | shares.medians(
-            [shares.of_messages(nodes, arguments.pairs, arguments.seconds) for _ in range(arguments.rounds)])
+        found = shares.of_idleness(nodes) | shares.of_sessions(nodes, arguments.sessions)
+        same_fleet, one_each = (
+            shares.medians([shares.of_messages(nodes, pairs, window, arguments.seconds) for _ in range(arguments.rounds)])
+            for pairs, window in ((arguments.pairs, count), (arguments.pairs * count, 1)))
+        return found | same_fleet | {"single_cpu_us": one_each["cpu_us"],
+                                     "elections": same_fleet["elections"] + one_each["elections"]}
 
 
 def ratios(values: list[float], base: list[float]) -> list[float]:

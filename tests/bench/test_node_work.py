@@ -18,7 +18,7 @@ class Arithmetic(unittest.TestCase):
 
     def test_each_target_is_judged_by_itself(self) -> None:
         self.assertEqual([one.split()[-1] for one in node_work.verdicts(self.FOUND)],
-                         ["MISSED", "MISSED", "MISSED", "met", "MISSED"])
+                         ["MISSED", "MISSED", "MISSED", "met", "met", "MISSED"])
 
     def test_the_calculation_divides_the_work_of_all_nodes_by_32(self) -> None:
         self.assertRegex("\n".join(projection.table(self.FOUND[9])), r"34,375 a second × 90 µs .* 3.09 cores")

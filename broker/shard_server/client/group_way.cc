@@ -22,12 +22,12 @@ records::MessageRecord message_in(const Publish& publish) {
 }
 
 // A busy node gives each member a run of messages, which then share an entry. Every member still
-// has a turn between two hints. `sent` messages have gone since the last.
+// has a turn within two hints. `sent` messages have gone since the last.
 std::size_t run_length_for(std::uint64_t sent, std::size_t members) {
   constexpr std::uint64_t kRunMax = 64;
   return sent < records::kMemberWindowMax || members == 0
              ? 1
-             : std::bit_floor(std::clamp<std::uint64_t>(sent / members, 1, kRunMax));
+             : std::bit_ceil(std::clamp<std::uint64_t>(sent / members, 1, kRunMax));
 }
 
 }  // namespace

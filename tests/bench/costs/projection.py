@@ -16,14 +16,15 @@ COPY_BYTES_A_SECOND = 100_000_000
 
 def table(measured: Shares) -> list[str]:
     """Returns lines of Markdown. A measured figure is the sum over the nodes, so it includes all copies."""
-    memory, disk, cpu_us, stored = (sum(measured[name]) for name in ("session_bytes", "disk_bytes", "cpu_us", "stored_bytes"))
+    memory, disk, cpu_us, stored = (sum(measured[name])
+                                    for name in ("resident_bytes", "disk_bytes", "single_cpu_us", "stored_bytes"))
     sessions, messages = DEVICES / STORAGE_NODES, MESSAGES_A_SECOND / STORAGE_NODES
     parts = " + ".join(f"{size:,} {name}" for name, size in CONNECTION_BYTES.items())
     rows = [
         ("edge node, connections", f"{DEVICES / EDGE_NODES:,.0f} × ({parts}) bytes (assumed)",
          DEVICES / EDGE_NODES * sum(CONNECTION_BYTES.values()) / 1e9, "GB"),
-        ("every node, routes", f"{DEVICES:,} × 2 routes × {ROUTE_BYTES} bytes (assumed)",
-         DEVICES * 2 * ROUTE_BYTES / 1e9, "GB"),
+        ("every node, routes", f"{DEVICES:,} × {ROUTE_BYTES} bytes (the bound of `./dev bench edge`)",
+         DEVICES * ROUTE_BYTES / 1e9, "GB"),
         ("storage node, sessions in memory", f"{sessions:,.0f} × {number(memory)} bytes (measured)",
          sessions * memory / 1e9, "GB"),
         ("storage node, sessions on disk", f"{sessions:,.0f} × {number(disk)} bytes (measured)", sessions * disk / 1e9, "GB"),

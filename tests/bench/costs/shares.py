@@ -88,13 +88,13 @@ def of_sessions(nodes: Nodes, sessions: int) -> Shares:
     return {name: [one / sessions for one in grown[name]] for name in ("session_bytes", "resident_bytes", "disk_bytes")}
 
 
-def of_messages(nodes: Nodes, pairs: int, seconds: int) -> Shares:
-    """Each publisher has a message in flight for each node. The figures are for one message of the cluster."""
+def of_messages(nodes: Nodes, pairs: int, window: int, seconds: int) -> Shares:
+    """Each publisher has `window` messages in flight. The figures are for one message of the cluster."""
     cores: list[float] = []
     before = _read(nodes)
     result = faultless(Generators.load(nodes).during(
         lambda: cores.extend(_cores_in_use(nodes, seconds)), qos=1, size=PAYLOAD_BYTES, publishers=pairs,
-        window=len(nodes.nodes), kept="subscribers", ports=nodes.all_ports, warmup=WARMUP_SECONDS, stall=30,
+        window=window, kept="subscribers", ports=nodes.all_ports, warmup=WARMUP_SECONDS, stall=30,
         **durable.PATIENT))
     if not (rate := result["delivered_per_s"]):
         raise measure.LoadFailed("nothing was delivered")

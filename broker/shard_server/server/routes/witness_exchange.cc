@@ -51,15 +51,22 @@ void WitnessExchange::hear(NodeId from, const records::PeerBatch& peer_batch) {
 }
 
 void WitnessExchange::look(Instant now) {
-  if (now < next_look_) {
+  const ServerIdentity& self = needs_.shards.identity();
+  const bool is_round = now >= next_query_ && self.level >= membership::kScaleLevel;
+  const bool takes_leases_along = is_round && self.is_spread;
+  if (now < next_look_ && !takes_leases_along) {
     return;
   }
   next_look_ = now + kWitnessLookInterval;
-  const bool is_round =
-      now >= next_query_ && needs_.shards.identity().level >= membership::kScaleLevel;
   if (is_round) {
     next_query_ = now + needs_.held.interval();
     ask(now);
+  }
+  if (takes_leases_along) {
+    // Peer batches are most of the work of an idle node among many, so both requests share them.
+    for (const NodeId node : needs_.sessions.partners()) {
+      needs_.held.ask_again(node);
+    }
   }
   std::erase_if(partings_, [&](const auto& one) {
     const auto [shard, node] = one.first;
