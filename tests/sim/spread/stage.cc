@@ -33,6 +33,7 @@ Stage::Stage(const Setup& setup)
     }
   }
   cluster_.before_creation([this](std::size_t place) {
+    violate(invariants_.look());  // The hook may leave a write half done, which is not judged.
     violate(invariants_.look_at_drops(place));
     before_creation(place);
   });
