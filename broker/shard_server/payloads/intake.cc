@@ -36,7 +36,7 @@ std::string PayloadIntake::shortened(std::string_view messages) {
   while (reader.left() > 0) {
     records::MessageRecord message = records::take_record(reader).value();
     Bytes ref_bytes;
-    if (message.payload.size() >= limits_.large_payload_bytes &&
+    if (!message.is_ref && message.payload.size() >= limits_.large_payload_bytes &&
         message.payload.size() <= records::kRecordBytesMax) {
       const PayloadRef ref = name(message.payload);
       if (!store_.has(ref)) {
