@@ -44,14 +44,14 @@ class Growing(ScalingTest):
         self.wait(lambda: sum(node.metric("godwit_shards_led") for node in nodes[3:]) > 0, "new leaders")
         data.check_all(nodes[4])
 
-    def test_five_empty_nodes_become_one_cluster_and_a_sixth_waits_for_room(self):
+    def test_five_empty_nodes_become_one_cluster_and_a_sixth_spreads_it(self):
         *five, sixth = self.start_some(5, count=6)
-        sixth.start()
-        for node in (sixth, five[0]):
-            self.expect_wait(node, "full", sixth, "at most five nodes")
-        self.expect_no_member(sixth)
-        self.remove(five[0], five[4])
-        self.wait_until_even(*five[:4], sixth)
+        data = Data(self, five[0])
+        self.assertFalse(five[0].view()["is_spread"])
+        self.start(sixth)
+        self.wait_until_settled(*five, sixth)
+        self.assertEqual(five[0].view()["copies"], 3)
+        data.check_all(sixth)
 
     def test_a_new_node_takes_the_votes_of_a_dead_one(self):
         first, second, third, fourth, _ = self.start_some(3, settings={"cluster.replace_after_seconds": 2})

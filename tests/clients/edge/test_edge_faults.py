@@ -105,6 +105,10 @@ class Refusals(AdminOfCluster):
         data.check_all(edge)
 
 
+def shards_not_led_by(nodes):
+    return nodes[0].metric("godwit_shards") - sum(node.metric("godwit_shards_led") for node in nodes)
+
+
 class TwoOfFive(AdminOfCluster):
     def test_only_what_needs_a_lost_shard_stops(self):
         nodes = self.make_steered(5)
@@ -121,7 +125,10 @@ class TwoOfFive(AdminOfCluster):
         early.send_publish(lost, b"x", 1)  # No node knows yet that the shard is lost.
 
         self.expect_answers(publishers, spared)
-        homeless.expect_closed()  # The leases of the lost shards have ended now.
+        homeless.expect_closed()
+        for node in (edge, outage.survivors[0]):  # Each lease of each node ends at a time of its own.
+            self.wait(lambda: node.metric("godwit_shards_down") == shards_not_led_by(outage.survivors),
+                      "the leases of all lost shards to end")
         self.expect_answers(publishers, spared)
         self.assertEqual([node.is_ready() for node in (*outage.survivors, edge)], [True] * 4)
         self.assertEqual([publisher.publish(lost, b"x", 1) for publisher in publishers], [QUOTA_EXCEEDED] * 2)
