@@ -42,6 +42,7 @@ void OutgoingStream::send(NodeId to, SendToken token, Bytes frames) {
 void OutgoingStream::pulse() {
   if (!std::exchange(has_written_, false) && is_open() && has_pulses_ && !writing_) {
     writing_ = true;
+    has_written_ = true;  // An idle stream needs only every second pulse.
     stream_->Write(to_buffer(encode_pulse()), written_.tag());
   }
 }

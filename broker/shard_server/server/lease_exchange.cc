@@ -17,6 +17,17 @@ constexpr Duration kElectionGrace = std::chrono::seconds(1);
 // No more nodes than a cluster has can leave it within one lease.
 constexpr std::size_t kFormerMembersMax = membership::kNodesMax + membership::kEdgesMax;
 
+// Returns whether a shard that is led here will soon be able to reply to a request. The replies of
+// a spread cluster come from several sets of followers, and would each take a peer batch.
+bool awaits_confirmation(const LocalShards& shards, Instant received, Instant now) {
+  constexpr Duration kAwaitedMax = std::chrono::milliseconds(300);  // A heartbeat is due by then.
+  return shards.identity().is_spread && now < received + kAwaitedMax &&
+         std::ranges::any_of(shards, [&](const LocalShard& local) {
+           return local.leadership &&
+                  shards.core(local.id).quorum_confirmed_at().value_or(received) < received;
+         });
+}
+
 }  // namespace
 
 void LeaseExchange::guard_lanes(Instant now) {
@@ -69,7 +80,8 @@ void LeaseExchange::give_up(const std::vector<ShardId>& lost, std::optional<Thre
 void LeaseExchange::keep(Instant now) {
   for (auto& [node, requests] : requests_) {
     for (LeaseRequest& request : requests) {
-      if (request.open > 0 && peers_.sessions().is_open(node)) {
+      if (request.open > 0 && peers_.sessions().is_open(node) &&
+          !awaits_confirmation(shards_, request.received, now)) {
         grant(node, request, now);
       }
     }
