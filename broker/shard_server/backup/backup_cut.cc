@@ -75,15 +75,13 @@ std::optional<LaneHistory> decode_history(ByteView bytes, std::uint16_t shard_co
 
 // All sequences only rise. So no consistent cut has an entry that is left out here.
 std::optional<std::vector<raft::LogIndex>> newest_cut(std::vector<LaneHistory> all) {
-  for (bool has_moved = true; has_moved;) {
-    has_moved = false;
-    for (std::size_t pair = 0; pair < all.size() * all.size(); ++pair) {
-      while (LaneHistory* ahead = end_ahead(all, pair / all.size(), pair % all.size())) {
-        if (!step_back(*ahead)) {
-          return std::nullopt;
-        }
-        has_moved = true;
+  const std::size_t pairs = all.size() * all.size();
+  for (std::size_t pair = 0, fitting = 0; fitting < pairs; pair = (pair + 1) % pairs, ++fitting) {
+    while (LaneHistory* ahead = end_ahead(all, pair / all.size(), pair % all.size())) {
+      if (!step_back(*ahead)) {
+        return std::nullopt;
       }
+      fitting = 0;  // All other pairs have to be looked at again.
     }
   }
   std::vector<raft::LogIndex> cut;

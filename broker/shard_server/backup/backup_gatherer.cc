@@ -122,16 +122,19 @@ Result<BackupGatherer::Offers> BackupGatherer::take_views() {
     asked = nodes.size();
     ask_all(nodes, Kind::kBegin);
   }
+  const auto add_offers = [](const Holder& node, ByteView answer, Offers& to) {
+    for (BigEndianReader reader(answer); reader.left() >= 2;) {
+      if (const std::uint64_t shard = reader.number(2); shard < to.size()) {
+        to[shard].push_back(node);
+      }
+    }
+  };
   const Instant until = port_.now() + kViewPatience;
   while (true) {
     const auto answers = ask_all(nodes, Kind::kFollow);
     Offers offers(shard_count_);
     for (const Holder& node : nodes) {
-      for (BigEndianReader reader(as_bytes(answers.at(node.id))); reader.left() >= 2;) {
-        if (const std::uint64_t shard = reader.number(2); shard < shard_count_) {
-          offers[shard].push_back(node);
-        }
-      }
+      add_offers(node, as_bytes(answers.at(node.id)), offers);
     }
     std::vector<ShardId> missing;
     for (std::uint16_t shard = 0; shard < shard_count_; ++shard) {

@@ -19,7 +19,7 @@ namespace godwit::shard_server {
 struct StoredProgress {
   std::uint64_t version = 0;  // That of the stored state if it is spread, and otherwise 0.
   std::uint64_t entries = 0;  // The sum of the log indexes of the shards that are here.
-  friend auto operator<=>(const StoredProgress&, const StoredProgress&) = default;
+  friend auto operator<=>(const StoredProgress&, const StoredProgress&) = default;  // NOLINT(*ptr)
 };
 
 // Returns what a start has found. A replica that is being renewed has fewer entries than the node
