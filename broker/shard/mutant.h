@@ -54,7 +54,7 @@ enum class Mutant : std::uint32_t {
   kSlicesStartAnew = 345,         // A resent broadcast goes again to sessions that have it.
   kLostOwnerForgotten = 346,      // A restart leaves the last sessions of a dead node connected.
 
-  // tests/sim/scenarios finds the first of these bugs, and tests/sim/cluster the second.
+  // tests/sim/scenarios finds these bugs.
   kStraightNeverCounts = 642,  // A group never learns what a member has got straight.
   kStraightIsLost = 645,       // A message that comes straight to a member without room is lost.
 };

@@ -33,7 +33,7 @@ OF_THE_BROKER = 300  # Bugs from this number on do not concern consensus.
 # These bugs need replicas that are compared, with state snapshots and large payloads: godwit_server_sim.
 OF_SNAPSHOTS = {211, 344, 346, 359, 360, 361, *range(600, 610)}
 # These bugs need several brokers.
-OF_THE_CLUSTER = {*range(332, 337), 340, 341, *range(362, 400), *range(412, 430), 540, 620, 621, 645}
+OF_THE_CLUSTER = {*range(332, 337), 340, 341, *range(362, 400), *range(412, 430), 540, 620, 621}
 OF_THE_MODEL = {*range(382, 385), *range(417, 421)}  # These bugs show without any fault.
 OF_MEMBERSHIP = range(500, 520)  # These bugs need disks that vanish.
 OF_SCALING = range(520, 540)  # These bugs need nodes that come and go.
@@ -51,7 +51,7 @@ FIRST_SEEDS = {208: 1978, 340: 732, 369: 1923, 393: 385, 396: 697, 411: 1406, 41
                420: 2803, 502: 440, 503: 2002, 512: 2068}
 OF_THE_COMMIT_CYCLE = {210}  # Scenarios and godwit_sim have their own disk.
 OF_THE_GROUPS = range(330, 340)  # These bugs concern shared groups, whose homes are fronts.
-OF_GROUP_SCENARIOS = range(640, 645)  # These bugs need a script with a busy shared group.
+OF_GROUP_SCENARIOS = range(640, 646)  # These bugs need a script with a busy shared group.
 # Bugs from this number on do not concern shards, and godwit_session_sim has no fronts.
 OF_THE_FRONTS = 400
 
