@@ -4,6 +4,7 @@
 #include <rocksdb/env.h>
 #include <sys/resource.h>
 
+#include <algorithm>
 #include <future>
 #include <random>
 #include <thread>
