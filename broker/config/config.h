@@ -148,6 +148,7 @@ struct ClusterConfig {
   std::uint32_t rebalance_per_second = 50;
   bool rebalance_on_start = false;
   NodeRole role = NodeRole::kStorage;
+  std::uint16_t peer_threads = 1;
 
   [[nodiscard]] bool is_edge() const { return role == NodeRole::kEdge; }
 };
@@ -189,11 +190,26 @@ struct MqttConfig {
 // A named set of settings and restrictions; see config/sources/profile.h.
 enum class Profile : std::uint8_t { kDevelopment, kDefault, kHardened };
 
+// Decides the numbers of threads that no source sets; see config/sources/threads.h.
+enum class DefaultThreads : std::uint8_t { kFew, kAuto };
+
+// Says for the log why each number of threads is what it is.
+struct ThreadReasons {
+  std::string io = "default";
+  std::string shard = "default";
+  std::string peer = "default";
+};
+
 struct Config {
   Profile profile = Profile::kDefault;  // Set by a flag or the environment, never by a file.
   os::CgroupLimits cgroup;              // These are found, not set; see config/sources/sizing.h.
+  std::uint32_t processors = 0;         // The process may run on this many. 0: unknown.
+  ThreadReasons thread_reasons = {};
 
   std::uint16_t io_threads = 1;
+  std::uint16_t shard_threads = 1;  // With 1, the first I/O thread runs the shards.
+  DefaultThreads default_threads = DefaultThreads::kFew;
+  std::uint32_t auto_millicores_max = 0;  // 0 sets no bound.
   PlacementRule connection_placement = PlacementRule::kGather;
   std::uint32_t gather_connections_max = 256;
   std::uint32_t sys_interval_seconds = 10;  // 0: $SYS is not published.

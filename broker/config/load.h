@@ -22,6 +22,7 @@ struct ConfigSources {
   Problems problems = {};  // Command line errors, reported together with the others.
   Environment environment = {};
   os::CgroupLimits cgroup = {};
+  std::uint32_t processors = 0;  // See Config.
 };
 
 struct LoadedConfig {

@@ -79,6 +79,16 @@ constexpr std::array kClusterRows = {
         .field = OPTION_FIELD(config.cluster.copy_bytes_per_second),
     },
     Option{
+        .name = "cluster.peer_threads",
+        .type = OptionType::kInteger,
+        .min = 1,
+        .max = 16,
+        .help = "Threads that talk to other nodes. One thread serves all streams to and from a "
+                "node, so more threads than other nodes do not help. If it is not set, it is "
+                "`shard_threads`, up to 4.",
+        .field = OPTION_FIELD(config.cluster.peer_threads),
+    },
+    Option{
         .name = "cluster.zone",
         .type = OptionType::kText,
         .help = "A name for what may fail together with this node, such as a rack or an "

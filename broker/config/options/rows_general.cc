@@ -19,6 +19,16 @@ constexpr std::array kGeneralRows = {
         .field = OPTION_FIELD(config.io_threads),
     },
     Option{
+        .name = "shard_threads",
+        .type = OptionType::kInteger,
+        .min = 1,
+        .max = 64,
+        .flag = "--shard-threads",
+        .help = "Threads that run the shards, which hold persistent sessions, their queues and "
+                "retained messages. With 1, the first I/O thread runs them.",
+        .field = OPTION_FIELD(config.shard_threads),
+    },
+    Option{
         .name = "connection_placement",
         .type = OptionType::kChoice,
         .choices = "gather spread",

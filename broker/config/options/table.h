@@ -28,6 +28,8 @@ enum class OptionType : std::uint8_t {
 };
 
 inline constexpr std::size_t kTextBytesMax = 1'024;
+// This number stands for "auto" while a configuration is loaded. A loaded one never has it.
+inline constexpr std::int64_t kAutoNumber = 0;
 
 [[nodiscard]] constexpr bool is_path(OptionType type) {
   return type == OptionType::kPath || type == OptionType::kFolder;
@@ -48,6 +50,7 @@ struct Option {
   OptionType type = OptionType::kInteger;
   std::int64_t min = 0;  // `min` and `max` apply to integers, seconds and bytes.
   std::int64_t max = 0;
+  bool takes_auto = false;        // An integer may be given as "auto".
   std::string_view choices = {};  // Separated by blanks: "trace debug info".
   bool reloadable = false;        // May change without a restart.
   bool secret = false;            // Never shown: not in messages, logs or `godwit config show`.
