@@ -3,7 +3,7 @@ add_room(node
           admin/administration.cc admin/current_logins.cc admin/live_access.cc admin/node_host.cc
           process/listen_problem.cc process/log_output.cc process/log_sink.cc
           process/service_manager.cc
-          shards/backup_exchange.cc shards/backup_job.cc shards/client_drain.cc
+          shards/backup/backup_exchange.cc shards/backup/backup_job.cc shards/client_drain.cc
           shards/cluster_steering.cc shards/cluster_view.cc
           shards/feature_level.cc shards/leader_watch.cc shards/membership_log.cc
           shards/node_peers.cc shards/node_shards.cc shards/old_copy_watch.cc shards/shard_ports.cc
@@ -11,18 +11,20 @@ add_room(node
           store/backup_files.cc store/commit_thread.cc store/disk_failure.cc store/node_store.cc
           store/node_time.cc store/peer_disks.cc store/shard_store.cc store/storage_probe.cc
           store/edge_store.cc store/stored_shards.cc store/volatile_store.cc
+          shards/workers/lent_turns.cc shards/workers/worker_threads.cc
   HEADERS io_share.h listeners.h node.h reload.h serve.h start_log.h
           admin/administration.h admin/current_logins.h admin/live_access.h
           admin/login_gate.h admin/node_host.h
           process/control_socket.h process/listen_problem.h process/log_output.h process/log_sink.h
           process/service_manager.h process/stop_request.h
-          shards/backup_exchange.h shards/backup_job.h shards/client_drain.h
+          shards/backup/backup_exchange.h shards/backup/backup_job.h shards/client_drain.h
           shards/cluster_steering.h shards/cluster_view.h shards/leader_watch.h
           shards/membership_log.h shards/node_peers.h shards/node_shards.h shards/old_copy_watch.h
           status/operations.h status/span_export.h
           store/backup_files.h store/commit_thread.h store/disk_failure.h store/node_store.h
           store/node_time.h store/peer_disks.h store/shard_store.h store/storage_probe.h
           store/edge_store.h store/stored_shards.h store/volatile_store.h
+          shards/workers/lent_turns.h shards/workers/mail_budget.h shards/workers/worker_threads.h
   MAY_USE base os mqtt access crypto front gateway door net admin storage rocksdb membership replica
           shard_server peer transport otlp config
   PACKAGES fmt::fmt nlohmann_json::nlohmann_json)

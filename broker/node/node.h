@@ -28,7 +28,7 @@
 #include "broker/node/process/service_manager.h"
 #include "broker/node/process/stop_request.h"
 #include "broker/node/reload.h"
-#include "broker/node/shards/backup_job.h"
+#include "broker/node/shards/backup/backup_job.h"
 #include "broker/node/shards/cluster_steering.h"
 #include "broker/node/shards/node_shards.h"
 #include "broker/node/status/operations.h"

@@ -21,10 +21,11 @@ add_room(shard_server
           server/answer_router.cc server/batch_exchange.cc server/lane_exchange.cc
           server/leader_balancer.cc server/lease_exchange.cc server/local_shards.cc
           server/routes/group_exchange.cc server/routes/group_hints.cc
-          server/membership_driver.cc server/performer.cc server/proposer.cc
+          server/membership_driver.cc server/leading/performer.cc server/leading/proposer.cc
           server/routes/outline_exchange.cc server/routes/retained_barriers.cc
           server/routes/witness_exchange.cc server/shard_server.cc
           server/storage/route_sources.cc server/storage/shard_storage.cc
+          server/apply/applier.cc server/apply/raft_events.cc server/apply/workers.cc
   HEADERS driver_options.h shard_turn.h
           backup/backup_check.h backup/backup_format.h backup/backup_intake.h backup/backup_rows.h
           backup/backup_source.h backup/backup_window.h backup/backup_calls.h backup/backup_cut.h
@@ -48,9 +49,10 @@ add_room(shard_server
           server/answer_router.h server/batch_exchange.h server/lane_exchange.h
           server/leader_balancer.h server/lease_exchange.h server/local_shards.h
           server/routes/group_exchange.h server/routes/group_hints.h
-          server/membership_driver.h server/performer.h server/proposer.h
+          server/membership_driver.h server/leading/performer.h server/leading/proposer.h
           server/routes/outline_exchange.h server/routes/retained_barriers.h
           server/routes/witness_exchange.h server/storage/route_sources.h
           server/shard_server.h server/storage/shard_storage.h
+          common/handover.h server/apply/applier.h server/apply/raft_events.h server/apply/workers.h
   MAY_USE base mqtt access session routing records storage shard raft membership replica
   PACKAGES fmt::fmt)

@@ -87,7 +87,13 @@ void ShardTurn::apply_routes(Answers& answers) {
 }
 
 void ShardTurn::run() {
-  server_->turn();
+  server_->begin_turn();
+  server_->workers().do_all_here();
+  end();
+}
+
+void ShardTurn::end() {
+  server_->end_turn();
   if (!server_->shards().failure().empty()) {
     return;
   }

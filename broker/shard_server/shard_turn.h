@@ -49,6 +49,8 @@ class ShardTurn {
   [[nodiscard]] Instant next_deadline() const { return due_; }
   // Runs one turn. A shard server that has failed produces no output (ShardServer::failure).
   void run();
+  // Ends a turn that ShardServer::begin_turn has begun, once the jobs of the workers are done.
+  void end();
 
   // If no turn has ended by this instant, the thread is so busy that its heartbeats or replies are
   // overdue. Another thread then tells every node, this one too (ShardServer::delayed). Thread:

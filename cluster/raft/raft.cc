@@ -211,6 +211,17 @@ Ready Raft::ready(Apply apply) {
   return ready;
 }
 
+std::vector<Entry> Raft::take_committed() {
+  if (told_role_ != role()) {
+    return {};
+  }
+  std::vector<Entry> committed = self_.log.take_committed(self_.options.apply_bytes_max);
+  if (leader() == nullptr || !leader()->wants_flush()) {  // A flush may still need them.
+    self_.log.trim(self_.options.log_cache_bytes_max);
+  }
+  return committed;
+}
+
 RoleChange Raft::role() const {
   return std::visit(
       Overloaded{[&](const Follower& follower) {

@@ -91,6 +91,9 @@ class Raft {
   [[nodiscard]] bool has_ready() const;
   // With Apply::kLater the committed entries stay for a later call.
   [[nodiscard]] Ready ready(Apply apply = Apply::kNow);
+  // Returns what `ready` would return as committed, unless a new role has to be reported first. It
+  // uses neither the probe nor the random numbers.
+  [[nodiscard]] std::vector<Entry> take_committed();
 
   // --- queries ---------------------------------------------------------------------------------
 

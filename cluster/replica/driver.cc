@@ -210,7 +210,7 @@ Result<void, raft::ProposeError> Driver::transfer_leadership(raft::GroupId group
 
 // --- the turn ------------------------------------------------------------------------------------
 
-void Driver::turn() {
+Duration Driver::begin_turn() {
   const Instant now = ports_.clock.now();
   tick_due(now);
   if (now >= next_house_keeping_) {
@@ -220,7 +220,27 @@ void Driver::turn() {
   apply_time_ =
       is_behind_ ? std::min(2 * apply_time_, options_.apply_time_max) : options_.apply_time;
   apply_until_ = now + apply_time_;
-  continue_turn();
+  return apply_time_;
+}
+
+void Driver::apply_early(raft::GroupId group_id, EntryReceiver& receiver, Instant until) {
+  Group& one = *group(group_id);
+  const raft::Log& log = one.raft.log();
+  for (std::size_t done = 0; log.has_committed(); ++done) {
+    const bool must_apply = log.memory_bytes() > options_.unapplied_bytes_max;
+    if (!must_apply && (done >= options_.readies_per_turn_max || ports_.clock.now() >= until)) {
+      return;
+    }
+    const raft::LogIndex before = log.applied();
+    const std::vector<raft::Entry> committed = one.raft.take_committed();
+    if (committed.empty()) {
+      return;
+    }
+    if (!std::exchange(one.has_begun, true) && before >= one.apply_goal) {
+      one.apply_goal = log.commit();
+    }
+    one.apply(receiver, committed);
+  }
 }
 
 void Driver::continue_turn() {
@@ -254,7 +274,10 @@ void Driver::continue_turn() {
 // follows, while the groups that it leads would accept work at full speed.
 bool Driver::serve(Group& group, Gathered& gathered) {
   const raft::Log& log = group.raft.log();
-  bool has_begun = false;
+  bool has_begun = std::exchange(group.has_begun, false);
+  if (has_begun) {
+    answer_reads(group);
+  }
   for (std::size_t done = 0; group.raft.has_ready(); ++done) {
     const bool must_apply =
         log.has_committed() && log.memory_bytes() > options_.unapplied_bytes_max;

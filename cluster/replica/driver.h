@@ -107,8 +107,18 @@ class Driver {
 
   // --- the turn --------------------------------------------------------------------------------
 
-  void turn();
-  // Handles the requests made since `turn`, in the time that the turn has left. It checks no
+  void turn() {
+    begin_turn();
+    continue_turn();
+  }
+  // Checks the timeouts. Returns how long a thread may apply entries in this turn.
+  Duration begin_turn();
+  // Returns the groups that have work, in the order in which they are served.
+  [[nodiscard]] const std::vector<raft::GroupId>& waiting() const { return dirty_; }
+  // Applies committed entries of a waiting group before `continue_turn`, which does the rest of its
+  // work. Several threads may each do so for another group, while nothing else uses the driver.
+  void apply_early(raft::GroupId group, EntryReceiver& receiver, Instant until);
+  // Handles the requests made since `begin_turn`, in the time that the turn has left. It checks no
   // timeouts: messages that would prevent one may have arrived without being passed in yet.
   void continue_turn();
   // Returns true if work is pending, so that another turn is due at once.

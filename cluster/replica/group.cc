@@ -23,7 +23,7 @@ Group::Group(const raft::Setup& setup, Instant now)
   log_size.begin(setup.recovered.log_first, applied_, setup.recovered.old_log_bytes);
 }
 
-void Group::apply(StateMachine& machine, const std::vector<raft::Entry>& committed) {
+void Group::apply(EntryReceiver& machine, const std::vector<raft::Entry>& committed) {
   for (const raft::Entry& entry : committed) {
     CHECK(entry.index == next(applied_));
     if (entry.kind == raft::EntryKind::kConfiguration && !planted(Mutant::kAppliesUnconfigured)) {

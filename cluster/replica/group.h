@@ -23,7 +23,7 @@ class Group {
   const raft::ReplicaId replica;
 
   // Hands committed entries to the state machine.
-  void apply(StateMachine& machine, const std::vector<raft::Entry>& committed);
+  void apply(EntryReceiver& machine, const std::vector<raft::Entry>& committed);
   [[nodiscard]] raft::LogIndex applied() const { return applied_; }
   [[nodiscard]] const raft::Configuration& applied_configuration() const { return configuration_; }
 
@@ -60,6 +60,7 @@ class Group {
   std::size_t timer = 0;      // The place of the group in the driver's timers.
   bool dirty = false;         // The group is queued for the end of the turn.
   raft::LogIndex apply_goal;  // The group keeps its place in that queue up to this index.
+  bool has_begun = false;     // Driver::apply_early has served the group in this turn.
   raft::LogPosition marked;   // Last position reported to the end marker.
   raft::LogIndex compacted;   // Last index removed from the log.
   LogSize log_size;           // Size of the applied part of the log.

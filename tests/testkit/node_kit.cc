@@ -1,5 +1,6 @@
 #include "tests/testkit/node_kit.h"
 
+#include <algorithm>
 #include <cstdlib>
 #include <iterator>
 #include <utility>
@@ -104,8 +105,9 @@ replica::DriverOptions test_driver_options() {
 }
 
 ServerLimits limits_of_seed(std::uint64_t seed) {
+  const auto workers = static_cast<std::uint16_t>(seed % 2 == 0 ? 1 : 2 + seed / 2 % 2);
   if (!plays_at_scale(seed)) {
-    return {};
+    return {.workers = workers};
   }
   std::mt19937_64 random(seed);
   const auto up_to = [&](std::uint32_t most) {
@@ -118,7 +120,8 @@ ServerLimits limits_of_seed(std::uint64_t seed) {
           .slice_sessions_max = up_to(2),
           .large_payload_bytes = up_to(2) == 1 ? up_to(3) : up_to(100),
           .piece_bytes = 50 + up_to(500),
-          .payload_sweep_interval = std::chrono::milliseconds(up_to(2) == 1 ? up_to(30) : 1'000)};
+          .payload_sweep_interval = std::chrono::milliseconds(up_to(2) == 1 ? up_to(30) : 1'000),
+          .workers = workers};
 }
 
 std::string whole(const ShardServer& server, ByteView record) {
@@ -132,6 +135,7 @@ NodeKit::NodeKit(Disk& disk, std::uint8_t life, Instant now, const ServerLimits&
     : store_(disk),
       disk_level_(disk.level),
       random_(std::uint64_t{disk.node.value()} << 8U | life),
+      schedule_(life),
       now_(now) {
   start(disk, life, limits, thread_count, options);
   turn_ = std::make_unique<ShardTurn>(*server_, static_cast<TurnOutput&>(*this), thread_count);
@@ -237,9 +241,34 @@ void NodeKit::take_finished() {
   }
 }
 
-void NodeKit::turn() {
+void NodeKit::turn() { stalled_turn({}); }
+
+void NodeKit::stalled_turn(Duration stall) {
   take_finished();
-  turn_->run();
+  server_->begin_turn();
+  interleave_workers();
+  pass(stall);
+  turn_->end();
+}
+
+// Whatever reaches a shard for a change makes it busy, which shows what a job has touched.
+void NodeKit::interleave_workers() {
+  Workers& workers = server_->workers();
+  std::vector<Workers::Job> jobs = workers.jobs();
+  if (jobs.empty()) {
+    return;
+  }
+  BusyShards& busy = server_->shards().busy();
+  const BusyShards before = busy;
+  std::shuffle(jobs.begin(), jobs.end(), schedule_);
+  for (const Workers::Job& job : jobs) {
+    busy.for_each({}, [&](ShardId shard) { busy.rest(shard, kNever); });
+    workers.work(schedule_() % workers.count(), job);
+    busy.for_each({}, [&](ShardId shard) {
+      CHECK(shard == job.shard || message_time_ > Duration::zero());  // A slow clock reads all.
+    });
+  }
+  busy = before;
 }
 
 void NodeKit::turn_alone() {

@@ -80,7 +80,8 @@ class FaultyStore final : public storage::Store {
 [[nodiscard]] replica::DriverOptions test_driver_options();
 
 // A third of a simulator's seeds play at feature level 3, with limits so small that its messages
-// have payloads of several pieces and go in slices, and with the delays of a real node.
+// have payloads of several pieces and go in slices, and with the delays of a real node. Every
+// second seed has two or three workers.
 [[nodiscard]] constexpr bool plays_at_scale(std::uint64_t seed) { return seed % 3 == 2; }
 [[nodiscard]] ServerLimits limits_of_seed(std::uint64_t seed);
 [[nodiscard]] constexpr std::uint32_t level_of_seed(std::uint64_t seed) {
@@ -98,6 +99,8 @@ class NodeKit final : public Clock, public Random, private TurnOutput {
 
   // Runs a turn of the shard thread, after which its answers can be taken.
   void turn();
+  // Runs a turn in which a worker stalls for so long.
+  void stalled_turn(Duration stall);
   // Runs a turn of the shard server before any front exists. The shard server keeps its answers.
   void turn_alone();
   // Runs a commit cycle on the gathered work; the shard thread gets the result in its next turn.
@@ -148,6 +151,9 @@ class NodeKit final : public Clock, public Random, private TurnOutput {
   // Returns the shards, which it creates on a disk that begins as a founder's.
   [[nodiscard]] std::vector<FoundReplica> find_shards(Disk& disk, replica::CommitCycle& cycle);
   [[nodiscard]] std::optional<FoundMember> find_member(Disk& disk);
+  // Gives the jobs of a turn to any workers in any order, and checks that each keeps to its shard.
+  void interleave_workers();
+
   // These functions implement TurnOutput.
   void write(std::vector<replica::CommitWork> work) override;
   void send(ToPeers to_peers) override;
@@ -156,6 +162,7 @@ class NodeKit final : public Clock, public Random, private TurnOutput {
   FaultyStore store_;
   std::uint32_t& disk_level_;
   std::mt19937_64 random_;
+  std::minstd_rand schedule_;
   Instant now_;
   MetricSheet sheet_;
   raft::Probe probe_{sheet_};

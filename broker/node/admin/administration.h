@@ -8,7 +8,7 @@
 #include "broker/config/config.h"
 #include "broker/net/server/http_server.h"
 #include "broker/node/admin/node_host.h"
-#include "broker/node/shards/backup_exchange.h"
+#include "broker/node/shards/backup/backup_exchange.h"
 
 namespace godwit::node {
 

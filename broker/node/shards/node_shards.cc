@@ -35,7 +35,8 @@ shard_server::ServerLimits make_limits(const config::Config& config, const Shard
            config.cgroup, store.shard_count(), shard_server::ServerLimits().unwritten_bytes_max),
        .copy_bytes_per_second = config.cluster.copy_bytes_per_second,
        .session_expiry_seconds_max = config.limits.session.session_expiry_seconds_max,
-       .lease = std::chrono::milliseconds(config.cluster.lease_milliseconds)});
+       .lease = std::chrono::milliseconds(config.cluster.lease_milliseconds),
+       .workers = config.shard_threads});
 }
 
 replica::DriverOptions make_driver_options(const config::Config& config, const ShardStore& store) {
@@ -236,6 +237,7 @@ front::ShardSettings NodeShards::settings() const {
 void NodeShards::connect(std::vector<net::IoMailbox*> mailboxes, Waker& waker) {
   mailboxes_ = std::move(mailboxes);
   inbox_ = std::make_unique<Inbox>(SIZE_MAX, waker);
+  waker_ = &waker;
 }
 
 void NodeShards::introduce(front::Front& front) {
@@ -297,6 +299,9 @@ Result<void, Problems> NodeShards::listen(const config::ClusterConfig& config,
 }
 
 void NodeShards::start() {
+  if (shard_server_.workers().count() > 0) {
+    lent_turns_.emplace(shard_server_, clock_, *waker_);
+  }
   has_started_ = true;
   if (commit_thread_) {
     commit_thread_->start();
@@ -321,6 +326,7 @@ std::vector<const MetricSheet*> NodeShards::sheets() const {
 }
 
 void NodeShards::stop() {
+  lent_turns_.reset();
   if (peers_ != nullptr) {
     peers_->stop();
   }

@@ -1,6 +1,6 @@
 // NodeShards runs the shards of a node. It holds the shard server, the commit thread if there is a
 // disk, and the port of each front (broker/front/shards/shard_port.h). The shard server runs on the
-// first I/O thread, beside that thread's front.
+// first I/O thread, beside that thread's front, and may lend its shards to workers.
 //
 //   front 0 ◄── exchange ────► ┌────────┐ ──► CommitThread ──┐
 //   front n ─── inbox_ ──────► │ shard  │ ──► NodePeers ─────┤
@@ -31,6 +31,8 @@
 #include "broker/node/shards/leader_watch.h"
 #include "broker/node/shards/membership_log.h"
 #include "broker/node/shards/node_peers.h"
+#include "broker/node/shards/workers/lent_turns.h"
+#include "broker/node/shards/workers/mail_budget.h"
 #include "broker/node/store/commit_thread.h"
 #include "broker/node/store/node_store.h"
 #include "broker/shard_server/shard_turn.h"
@@ -154,6 +156,9 @@ class NodeShards final : private CommitReceiver,
   LeaderWatch watch_;
   std::optional<CommitThread> commit_thread_;  // A store in memory is written in the turn.
   std::unique_ptr<Inbox> inbox_;               // Null before `connect`.
+  MailBudget mail_budget_;
+  Waker* waker_ = nullptr;
+  std::optional<LentTurns> lent_turns_;  // Set between `start` and `stop`, if there are workers.
   std::vector<net::IoMailbox*> mailboxes_;
   std::vector<std::unique_ptr<front::ShardPort>> ports_;
   std::atomic<bool> has_started_ = false;  // What other nodes send waits until then.

@@ -2,6 +2,7 @@
 // thread calls it directly; the other fronts send mail.
 #include <algorithm>
 #include <cstdlib>
+#include <ctime>
 #include <iterator>
 #include <utility>
 
@@ -20,35 +21,62 @@ membership::Contact contact_after(std::optional<peer::Refusal> refusal) {
   return refusal ? membership::Contact::kRefuses : membership::Contact::kSilent;
 }
 
+Metric& add_dropped_mail(MetricSheet& sheet) {
+  return sheet.add({MetricKind::kCounter, "godwit_messages_dropped_total",
+                    "Messages not delivered to a matching subscriber.", "reason", "node_full"});
+}
+
+std::int64_t cpu_nanoseconds_of_thread() {
+  timespec time{};
+  clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
+  return time.tv_sec * std::nano::den + time.tv_nsec;
+}
+
 }  // namespace
 
 class NodeShards::Here final : public front::ShardPort {
  public:
-  explicit Here(NodeShards& shards) : shards_(shards), turn_(shards.turn_) {}
+  explicit Here(NodeShards& shards)
+      : shards_(shards),
+        turn_(shards.turn_),
+        dropped_(add_dropped_mail(shards.metrics_)),
+        cpu_time_(shards.metrics_.add(
+            {.kind = MetricKind::kCounter,
+             .name = "godwit_shard_exchange_cpu_seconds_total",
+             .help = "CPU time of the first I/O thread as the exchange of the workers.",
+             .scale = 1e-9})) {}
 
   void exchange(records::ShardMail& mail, std::vector<records::Answer>& answers,
                 Instant now) override {
+    shards_.first_answers_ = &answers;
+    if (shards_.lent_turns_) {
+      exchange_with_workers(mail, now);
+      return;
+    }
     take(mail);
-    take_inbox();
+    shards_.inbox_->drain(items_);
+    take_items();
     if (!turn_.is_due(now)) {
       return;
     }
-    shards_.first_answers_ = &answers;
     turn_.run();
     if (!shards_.commit_thread_ && turn_.is_due(now)) {
       turn_.run();  // The new entries are written already, so this turn applies them.
     }
-    if (!shards_.shard_server_.shards().failure().empty()) {
-      shards_.fail_with(shards_.shard_server_.shards().failure());
-    }
-    if (shards_.peers_ != nullptr) {
-      look_at_cluster(now);
-    }
+    after_turn(now);
   }
 
-  [[nodiscard]] Instant next_deadline() const override { return turn_.next_deadline(); }
+  [[nodiscard]] Instant next_deadline() const override {
+    if (is_lent()) {
+      return shards_.lent_turns_->next_deadline();
+    }
+    return may_have_input_ ? Instant::min() : turn_.next_deadline();
+  }
 
   [[nodiscard]] std::vector<records::WillToMatch> leave() override {
+    if (shards_.lent_turns_ && shards_.first_answers_ != nullptr) {
+      catch_up();
+    }
     shards_.shard_server_.leave();
     shards_.is_leaving_ = true;
     if (!shards_.is_volatile()) {
@@ -58,7 +86,7 @@ class NodeShards::Here final : public front::ShardPort {
   }
 
   [[nodiscard]] bool finish() override {
-    if (said_goodbye_ + 1 < shards_.ports_.size()) {
+    if (said_goodbye_ + 1 < shards_.ports_.size() || is_lent() || may_have_input_) {
       return false;
     }
     if (!(shards_.identity_.is_edge ? has_said_farewell() : shards_.shard_server_.is_idle())) {
@@ -75,6 +103,71 @@ class NodeShards::Here final : public front::ShardPort {
   }
 
  private:
+  [[nodiscard]] bool is_lent() const {
+    return shards_.lent_turns_ && shards_.lent_turns_->is_under_way();
+  }
+
+  // All input waits while the workers have the shards.
+  void exchange_with_workers(records::ShardMail& mail, Instant now) {
+    may_have_input_ = is_lent();
+    if (may_have_input_ && !mail.empty()) {
+      shards_.mail_budget_.admit(mail, dropped_);
+      shards_.inbox_->post_always(std::exchange(mail, {}));
+    }
+    if (may_have_input_ ? !shards_.lent_turns_->take_back(now) : !has_work(mail, now)) {
+      return;
+    }
+    const std::int64_t before = cpu_nanoseconds_of_thread();
+    if (may_have_input_ || begin_turn(mail, now)) {
+      turn_.end();
+      after_turn(now);
+    }
+    cpu_time_.add(cpu_nanoseconds_of_thread() - before);
+  }
+
+  [[nodiscard]] bool has_work(const records::ShardMail& mail, Instant now) {
+    shards_.inbox_->drain(items_);
+    return !items_.empty() || !mail.empty() || turn_.is_due(now);
+  }
+
+  // Returns true if the jobs of the turn are done already.
+  [[nodiscard]] bool begin_turn(records::ShardMail& mail, Instant now) {
+    take_items();  // They may have waited long, and a new user must not overtake its change (P-17).
+    take(mail);
+    if (shards_.is_leaving_) {
+      // `finish` has to find the shard server between two turns, however busy other nodes keep it.
+      shards_.shard_server_.begin_turn();
+      shards_.shard_server_.workers().do_all_here();
+      return true;
+    }
+    shards_.lent_turns_->begin(now);
+    return shards_.lent_turns_->take_back(now);
+  }
+
+  // Ends a lent turn, and takes the input that has waited for it. Without a disk this also applies
+  // that input, so the shards have the wills of the connections that have ended meanwhile.
+  void catch_up() {
+    const Instant now = shards_.clock_.now();
+    if (is_lent()) {
+      shards_.lent_turns_->await_workers();
+      turn_.end();
+    }
+    shards_.inbox_->drain(items_);
+    take_items();
+    turn_.run();
+    turn_.run();
+    after_turn(now);
+  }
+
+  void after_turn(Instant now) {
+    if (!shards_.shard_server_.shards().failure().empty()) {
+      shards_.fail_with(shards_.shard_server_.shards().failure());
+    }
+    if (shards_.peers_ != nullptr) {
+      look_at_cluster(now);
+    }
+  }
+
   [[nodiscard]] bool has_said_farewell() {
     shard_server::ShardServer& server = shards_.shard_server_;
     if (!says_farewell_ && (!server.members().takes_part() || server.is_idle())) {
@@ -139,14 +232,15 @@ class NodeShards::Here final : public front::ShardPort {
     }
   }
 
-  void take_inbox() {
-    shards_.inbox_->drain(items_);
+  // Takes what was drained from the inbox.
+  void take_items() {
     if (items_.empty()) {
       return;
     }
     turn_.note_input();
     for (auto& item : items_) {
       if (auto* mail = std::get_if<records::ShardMail>(&item)) {
+        shards_.mail_budget_.release(*mail);
         take(*mail);
       } else if (const auto* finished = std::get_if<std::vector<shard_server::Finished>>(&item)) {
         for (const shard_server::Finished& one : *finished) {
@@ -212,6 +306,9 @@ class NodeShards::Here final : public front::ShardPort {
 
   NodeShards& shards_;
   shard_server::ShardTurn& turn_;
+  Metric& dropped_;
+  Metric& cpu_time_;
+  bool may_have_input_ = false;  // The last call has not looked at the input.
   bool was_ready_ = false;
   bool says_farewell_ = false;
   Instant former_clients_back_at_ = Instant::min();
@@ -286,12 +383,14 @@ void NodeShards::answer(ThreadIndex front, std::vector<records::Answer>& answers
 
 class NodeShards::There final : public front::ShardPort {
  public:
-  explicit There(NodeShards& shards) : shards_(shards) {}
+  explicit There(NodeShards& shards)
+      : shards_(shards), dropped_(add_dropped_mail(shards.metrics_)) {}
 
   void exchange(records::ShardMail& mail, std::vector<records::Answer>& /*answers*/,
                 Instant /*now*/) override {
     if (!mail.empty()) {
-      // The limits on the clients' unanswered requests bound this mail.
+      // The limits on the clients' unanswered requests bound the rest of this mail.
+      shards_.mail_budget_.admit(mail, dropped_);
       shards_.inbox_->post_always(std::exchange(mail, {}));
     }
   }
@@ -308,6 +407,7 @@ class NodeShards::There final : public front::ShardPort {
 
  private:
   NodeShards& shards_;
+  Metric& dropped_;
   bool said_goodbye_ = false;
 };
 

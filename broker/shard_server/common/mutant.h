@@ -90,6 +90,12 @@ enum class Mutant : std::uint32_t {
   // The scenarios of shared groups find these bugs.
   kStraightOvertakes = 640,  // A straight message passes one that the group's shard has given out.
   kQueuedOvertakes = 641,    // A message through the group's shard passes a straight one.
+
+  // These bugs break the order in which the results of a shard reach the fronts (P-25).
+  kEventsOvertakeLease = 650,  // A worker's answers come before the leases of their entries.
+  kRoutesComeLate = 651,       // A worker's routes come a turn after its other answers.
+  kDoneOvertakesEvents = 652,  // A worker's Done comes before the events of its request.
+  kSliceOvertakesLane = 653,   // A slice of retained messages passes the lane of its process.
 };
 
 }  // namespace godwit::shard_server

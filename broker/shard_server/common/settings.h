@@ -82,6 +82,8 @@ struct ServerLimits {
   std::uint32_t session_expiry_seconds_max = UINT32_MAX;
   // This process owns sessions for so long without hearing from their leader (leases.h).
   Duration lease = std::chrono::seconds(5);
+  // So many workers apply entries and save states. With 1, the shard server does that itself.
+  std::uint16_t workers = 1;
 };
 
 struct ServerIdentity {

@@ -5,6 +5,7 @@
 
 #include "broker/records/commands/command_codec.h"
 #include "broker/shard_server/common/command_size.h"
+#include "broker/shard_server/common/mutant.h"
 #include "broker/shard_server/leader/slices.h"
 
 namespace godwit::shard_server {
@@ -45,7 +46,9 @@ void Proposals::add(records::Command command, PendingRequest request) {
   waiting_bytes_ += bytes_of(command);
   // A retained batch may hold a message that is also still in the lane. The shard drops the
   // retained copy only if the lane's copy enters the log first (P-10).
-  const records::LaneSequence lane_end = request.goal.fills ? lane_.end() : records::LaneSequence();
+  const records::LaneSequence lane_end = request.goal.fills && !planted(Mutant::kSliceOvertakesLane)
+                                             ? lane_.end()
+                                             : records::LaneSequence();
   waiting_.push_back({std::move(command), std::move(request), lane_end});
 }
 

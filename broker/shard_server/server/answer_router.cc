@@ -1,11 +1,33 @@
 #include "broker/shard_server/server/answer_router.h"
 
+#include <iterator>
 #include <utility>
 
 #include "broker/records/message_record.h"
 #include "broker/shard_server/common/mutant.h"
 
 namespace godwit::shard_server {
+
+void AnswerRouter::take_over(Handover& handover) {
+  for (const auto& [client_hash, epoch] : std::exchange(handover.publishers, {})) {
+    publisher_epochs_.hear(client_hash, epoch, shards_.now());
+  }
+  const auto append = [](auto& to, auto& items) {
+    if (to.empty()) {
+      to.swap(items);
+    } else {
+      to.insert(to.end(), std::make_move_iterator(items.begin()),
+                std::make_move_iterator(items.end()));
+    }
+  };
+  for (auto& [node, its] : handover.drafts) {
+    records::PeerBatch& draft = draft_for(node);
+    append(draft.attach_replies, its.attach_replies);
+    append(draft.lanes, its.lanes);
+    append(draft.answers, its.answers);
+  }
+  handover.drafts.clear();
+}
 
 void AnswerRouter::send(Answers& answers) {
   for (Answers::One& one : answers.all) {
@@ -21,7 +43,7 @@ void AnswerRouter::send(NodeId node, ThreadIndex to, Answer answer) {
   if (node == shards_.identity().node) {
     receive({to, std::move(answer)});
   } else {
-    peer_sessions_.to(node).answers.push_back({to, std::move(answer)});
+    draft_for(node).answers.push_back({to, std::move(answer)});
   }
 }
 
@@ -29,7 +51,7 @@ void AnswerRouter::deliver(NodeId node, ThreadIndex to, Delivered&& delivered) {
   if (node == shards_.identity().node) {
     to_fronts_.tell(to, std::move(delivered));
   } else {
-    peer_sessions_.to(node).answers.push_back({to, std::move(delivered)});
+    draft_for(node).answers.push_back({to, std::move(delivered)});
   }
 }
 
@@ -61,8 +83,13 @@ void AnswerRouter::note(Told& told) {
       known->client().forgive(*completed);
     }
   }
-  if (const auto* opened = std::get_if<records::Opened>(&told.event);
-      opened != nullptr && shards_.identity().is_clustered) {
+  const auto* opened = std::get_if<records::Opened>(&told.event);
+  if (opened == nullptr || !shards_.identity().is_clustered) {
+    return;
+  }
+  if (handover_ != nullptr) {
+    handover_->publishers.push_back({opened->client_hash, opened->owner.epoch});
+  } else {
     publisher_epochs_.hear(opened->client_hash, opened->owner.epoch, shards_.now());
   }
 }

@@ -4,9 +4,10 @@
 //                            ▼
 //   a leader elsewhere ──► receive ──► shard client ──► the fronts of this process
 //
-// Owned by the shard server, used on its thread. Pure.
+// The shard server has one, and so has each worker. Pure.
 #pragma once
 
+#include "broker/shard_server/common/handover.h"
 #include "broker/shard_server/peers/peer_sessions.h"
 #include "broker/shard_server/peers/publisher_epochs.h"
 #include "broker/shard_server/server/local_shards.h"
@@ -15,8 +16,14 @@ namespace godwit::shard_server {
 
 class AnswerRouter {
  public:
-  AnswerRouter(LocalShards& shards, PeerSessions& peer_sessions, Probe& probe)
-      : shards_(shards), peer_sessions_(peer_sessions), probe_(probe) {}
+  // The router of a worker has a handover, and never uses the peer sessions.
+  AnswerRouter(LocalShards& shards, PeerSessions& peer_sessions, Probe& probe,
+               Handover* handover = nullptr)
+      : shards_(shards), peer_sessions_(peer_sessions), probe_(probe), handover_(handover) {}
+
+  [[nodiscard]] Handover* handover() const { return handover_; }
+  // Takes the publishers and the drafts out of a worker's handover.
+  void take_over(Handover& handover);
 
   // Returns the answers of this turn for the fronts of this process.
   [[nodiscard]] Answers& to_fronts() { return to_fronts_; }
@@ -26,7 +33,10 @@ class AnswerRouter {
   void send(NodeId node, ThreadIndex to, Answer answer);
   void deliver(NodeId node, ThreadIndex to, Delivered&& delivered);
   void send(NodeId node, const records::AttachReply& reply) {
-    peer_sessions_.to(node).attach_replies.push_back(reply);
+    draft_for(node).attach_replies.push_back(reply);
+  }
+  void send(NodeId node, const records::LaneStatus& status) {
+    draft_for(node).lanes.push_back(status);
   }
   // Takes a leader's answer for this process. The shard's client sees it before the front does.
   void receive(Answers::One one);
@@ -34,11 +44,15 @@ class AnswerRouter {
   void receive(records::ForNode message);
 
  private:
+  [[nodiscard]] records::PeerBatch& draft_for(NodeId node) {
+    return handover_ != nullptr ? handover_->drafts[node] : peer_sessions_.to(node);
+  }
   void note(Told& told);
 
   LocalShards& shards_;
   PeerSessions& peer_sessions_;
   Probe& probe_;
+  Handover* const handover_;
   PublisherEpochs publisher_epochs_;
   Answers to_fronts_;
 };

@@ -5,8 +5,8 @@
 // Owned by the shard server, used on its thread. A node that is alone does not use it. Pure.
 #pragma once
 
+#include "broker/shard_server/server/leading/proposer.h"
 #include "broker/shard_server/server/lease_exchange.h"
-#include "broker/shard_server/server/proposer.h"
 #include "broker/shard_server/server/routes/group_exchange.h"
 #include "broker/shard_server/server/routes/outline_exchange.h"
 #include "broker/shard_server/server/routes/retained_barriers.h"

@@ -48,7 +48,9 @@ void LaneExchange::send_run(ShardId to, records::PublishBatch batch) {
   if (batch.messages.empty()) {
     return;
   }
-  if (Leadership* leadership = shards_.leadership(to)) {
+  if (Handover* handover = router_.handover()) {
+    handover->batches.push_back({to, std::move(batch)});
+  } else if (Leadership* leadership = shards_.leadership(to)) {
     leadership->propose(std::move(batch));
   } else if (const auto leader = shards_.leader_of(to)) {
     peer_sessions_.to(*leader).batches.push_back({to, std::move(batch)});
@@ -107,12 +109,14 @@ void LaneExchange::tell(const records::LaneStatus& status) {
     hear_of_own_lane(by.client.lane(), status);
   } else if (!records::is_shard_lane(status.lane)) {
     if (const AttachedProcess* process = by.leadership->processes().find(status.lane)) {
-      peer_sessions_.to(process->node).lanes.push_back(status);
+      router_.send(process->node, status);
     }
+  } else if (Handover* handover = router_.handover()) {
+    handover->statuses.push_back(status);
   } else if (shards_.leadership(records::shard_of(status.lane)) != nullptr) {
     hear_of_outbox(status);
   } else if (const auto leader = shards_.leader_of(records::shard_of(status.lane))) {
-    peer_sessions_.to(*leader).lanes.push_back(status);
+    router_.send(*leader, status);
   }
 }
 
@@ -123,6 +127,15 @@ void LaneExchange::hear(const records::LaneStatus& status) {
              by != nullptr && status.lane == shards_.identity().process) {
     by->client().lane_answered();
     hear_of_own_lane(by->client().lane(), status);
+  }
+}
+
+void LaneExchange::take_over(Handover& handover) {
+  for (records::LaneBatch& one : std::exchange(handover.batches, {})) {
+    send_run(one.to, std::move(one.batch));
+  }
+  for (const records::LaneStatus& status : std::exchange(handover.statuses, {})) {
+    tell(status);
   }
 }
 

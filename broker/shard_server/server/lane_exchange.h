@@ -1,7 +1,8 @@
 // The LaneExchange carries the outboxes of the shards led here to other shards and to nodes (P-3),
 // and takes the acknowledgements of all lanes back to their sources (P-2).
 //
-// Owned by the shard server, used on its thread. Pure.
+// The shard server has one, and so has each worker. That of a worker puts whatever is for another
+// shard into its handover. Pure.
 #pragma once
 
 #include <map>
@@ -46,6 +47,9 @@ class LaneExchange {
   void tell(const records::LaneStatus& status);
   // Takes such a status from a leader on another node.
   void hear(const records::LaneStatus& status);
+
+  // Takes the batches and the statuses out of a worker's handover.
+  void take_over(Handover& handover);
 
  private:
   struct Run {

@@ -28,6 +28,14 @@ bool awaits_confirmation(const LocalShards& shards, Instant received, Instant no
          });
 }
 
+// Returns the attachment of the leader's own process, if its lease may be renewed.
+std::optional<records::Attachment> own_attachment(Leadership* leadership, NodeId self) {
+  if (leadership == nullptr || !leadership->is_attached(self)) {
+    return std::nullopt;
+  }
+  return leadership->processes().attachment_of(self);
+}
+
 }  // namespace
 
 void LeaseExchange::guard_lanes(Instant now) {
@@ -178,7 +186,7 @@ bool LeaseExchange::follows_closely(ShardId shard, NodeId node) const {
 void LeaseExchange::look(KnownShard& known, Instant now) {
   Leadership* leadership = shards_.leadership(known.id());
   if (leadership != nullptr && leadership->knows_all()) {
-    confirm(known.id(), now);
+    confirm(known.id(), own_attachment(leadership, shards_.identity().node), now);
     // The shorter length is always safe. But a node that is still reached may only be late.
     const auto length_of = [this](NodeId node, const records::LaneId& process) {
       if (farewells_.contains(node)) {
@@ -219,12 +227,10 @@ void LeaseExchange::look_at_readiness(Instant now) {
   probe_.shards_down_are(down);
 }
 
-void LeaseExchange::confirm(ShardId shard, Instant now) {
-  const auto confirmed = shards_.core(shard).quorum_confirmed_at();
-  const NodeId self = shards_.identity().node;
-  Leadership& leadership = *shards_.leadership(shard);
-  if (confirmed && leadership.is_attached(self)) {
-    held_.leads(shard, leadership.processes().attachment_of(self), *confirmed, now);
+void LeaseExchange::confirm(ShardId shard, std::optional<records::Attachment> attachment,
+                            Instant now) {
+  if (const auto confirmed = shards_.core(shard).quorum_confirmed_at(); confirmed && attachment) {
+    held_.leads(shard, *attachment, *confirmed, now);
   }
 }
 
@@ -345,21 +351,34 @@ void LeaseExchange::hear(NodeId from, const records::Lease& lease) {
 
 // --- routes --------------------------------------------------------------------------------------
 
-void LeaseExchange::applied(LocalShard& local, Instant now) {
+void LeaseExchange::applied(LocalShard& local, AnswerRouter& router, Instant now) {
   if (local.known.follows_outline()) {
     return;
   }
-  const raft::LogIndex index = local.replica->applied();
-  if (local.replica->routes_changed_at() == index) {
-    local.known.await_fronts(router_.to_fronts());
-    if (local.leadership) {
-      with_new_routes_.push_back(local.id);
-    }
+  const LeaseProgress progress{
+      .shard = local.id,
+      .index = local.replica->applied(),
+      .leads = local.leadership.has_value(),
+      .changes_routes = local.replica->routes_changed_at() == local.replica->applied(),
+      .attachment = own_attachment(local.ready_leadership(), shards_.identity().node)};
+  if (progress.changes_routes) {
+    local.known.await_fronts(router.to_fronts());
   }
-  if (!local.leadership) {
-    held_.knows(local.id, index);
-  } else if (local.leadership->knows_all()) {
-    confirm(local.id, now);
+  if (Handover* handover = router.handover()) {
+    handover->progress.push_back({router.to_fronts().all.size(), progress});
+  } else {
+    follow(progress, now);
+  }
+}
+
+void LeaseExchange::follow(const LeaseProgress& progress, Instant now) {
+  if (progress.leads && progress.changes_routes) {
+    with_new_routes_.push_back(progress.shard);
+  }
+  if (progress.leads) {
+    confirm(progress.shard, progress.attachment, now);
+  } else {
+    held_.knows(progress.shard, progress.index);
   }
   tell_fronts();  // A front needs the lease, or it would close the clients that it accepts.
 }

@@ -84,7 +84,9 @@ class LeaseExchange {
   // --- routes ----------------------------------------------------------------------------------
 
   // Notes that the replica has applied an entry or a snapshot, whose routes the fronts were sent.
-  void applied(LocalShard& local, Instant now);
+  // With the router of a worker it changes only the shard, and leaves `follow` to the exchange.
+  void applied(LocalShard& local, AnswerRouter& router, Instant now);
+  void follow(const LeaseProgress& progress, Instant now);
   // Takes a front's acknowledgement of a shard's routes.
   void heard(ShardId shard, const records::RoutesTold& routes);
   // Tells followers at once of this turn's commits that change routes, because a SUBACK waits until
@@ -113,7 +115,7 @@ class LeaseExchange {
   void look_at_readiness(Instant now);
   // Renews this process's lease for a shard led here, from the time of a quorum's last
   // confirmation.
-  void confirm(ShardId shard, Instant now);
+  void confirm(ShardId shard, std::optional<records::Attachment> attachment, Instant now);
   void tell_fronts();
 
   LocalShards& shards_;

@@ -31,9 +31,11 @@ void take_held_input(ShardStorage& storage, replica::Driver& driver, BatchExchan
 ShardServer::ShardServer(const ServerPorts& ports, const ServerIdentity& identity,
                          const ServerLimits& limits, const replica::DriverOptions& options)
     : heartbeat_interval_(options.raft.heartbeat_interval),
+      events_({shards_, storage_, router_, lanes_, performer_, proposer_, leases_, members_,
+               balancer_, barriers_, outlines_, applier_}),
       probe_(ports.metrics),
       peers_(identity, limits, ports.random, probe_),
-      shards_(ports, identity, limits, options, {peers_.raft_sender(), *this, *this}),
+      shards_(ports, identity, limits, options, {peers_.raft_sender(), events_, events_}),
       storage_(ports, shards_, peers_, probe_),
       router_(shards_, peers_.sessions(), probe_),
       lanes_(shards_, peers_.sessions(), router_, probe_),
@@ -49,7 +51,10 @@ ShardServer::ShardServer(const ServerPorts& ports, const ServerIdentity& identit
       witnesses_({shards_, peers_.sessions(), leases_.held(), members_}),
       groups_({shards_, peers_.sessions(), storage_, router_, leases_}, ports.metrics),
       batches_({shards_, peers_, router_, lanes_, performer_, proposer_, leases_, barriers_,
-                outlines_, witnesses_, groups_}) {}
+                outlines_, witnesses_, groups_}),
+      applier_({shards_, storage_.sources(), leases_, outlines_, router_, performer_, probe_}),
+      workers_({shards_, peers_.sessions(), storage_, lanes_, members_, events_, applier_},
+               ports.metrics) {}
 
 Result<void, shard::ApplyError> ShardServer::add(std::unique_ptr<ShardReplica> replica,
                                                  FoundReplica found) {
@@ -140,7 +145,7 @@ void ShardServer::finish(const Finished& finished) {
   });
   if (finished.has_created) {
     members_.written();
-    holdings_changed_ = true;
+    events_.note_change();
   }
 }
 
@@ -183,29 +188,45 @@ void ShardServer::snapshot_sent(replica::SnapshotId id, raft::GroupId group, raf
 // --- the turn ------------------------------------------------------------------------------------
 
 void ShardServer::turn() {
+  begin_turn();
+  workers_.do_all_here();
+  end_turn();
+}
+
+void ShardServer::begin_turn() {
   if (!members_.takes_part()) {
-    members_.look(shards_.now());
     return;
   }
-  const Instant begun = shards_.now();
-  shards_.busy().wake_due(begun);
-  storage_.payloads().advance(begun, router_.to_fronts());
+  begun_ = shards_.now();
+  shards_.busy().wake_due(begun_);
+  storage_.payloads().advance(begun_, router_.to_fronts());
   if (peers_.exist()) {
     take_held_input(storage_, shards_.driver(), batches_);
     // A process that stood still has sent no heartbeats, so its leaders cannot expect replies yet.
     // If they stepped down, their followers would have to wait for an election.
-    if (begun > std::exchange(last_turn_, begun) + 2 * heartbeat_interval_) {
+    if (begun_ > std::exchange(last_turn_, begun_) + 2 * heartbeat_interval_) {
       delayed(shards_.identity().node);
     }
     leases_.guard_lanes(shards_.now());
   }
-  shards_.driver().turn();
+  workers_.lend(shards_.driver().begin_turn());
+}
+
+void ShardServer::end_turn() {
+  if (!members_.takes_part()) {
+    members_.look(shards_.now());
+    return;
+  }
+  if (workers_.collect() && peers_.exist()) {
+    leases_.guard_lanes(shards_.now());  // A worker may have stalled.
+  }
+  shards_.driver().continue_turn();
   if (peers_.exist()) {
     members_.look(shards_.now());
     outlines_.follow_votes();
     batches_.ask_own_leaders();
   }
-  groups_.advance(begun);
+  groups_.advance(begun_);
   if (barriers_.has_readers()) {
     barriers_.ask_leaders(shards_.now());
   }
@@ -225,10 +246,13 @@ void ShardServer::turn() {
     balancer_.look(now);
     batches_.write(now);
   }
-  storage_.save_due();
+  storage_.save_meta();
+  if (workers_.count() == 0) {
+    storage_.save_due();
+  }
   storage_.give_fetched();
-  storage_.sweep_payloads(begun);
-  if (std::exchange(holdings_changed_, false)) {
+  storage_.sweep_payloads(begun_);
+  if (events_.take_changed()) {
     const Holdings holdings = shards_.holdings();
     probe_.holds(holdings);
     proposer_.set_has_room(static_cast<std::size_t>(holdings.session_bytes) <
@@ -278,104 +302,6 @@ Instant ShardServer::next_deadline() const {
                    proposer_.next_deadline(), peers_.sessions().next_deadline(),
                    barriers_.next_deadline(), members_.next_deadline(), storage_.next_deadline(),
                    groups_.next_deadline()});
-}
-
-// --- events of the Raft groups -------------------------------------------------------------------
-
-void ShardServer::role_changed(raft::GroupId group, const raft::RoleChange& change) {
-  if (change.role == raft::RoleName::kLeader) {
-    members_.wake();
-  }
-  if (group == membership::kMetaGroup) {
-    return;
-  }
-  LocalShard& local = shards_.at(shard_of(group));
-  holdings_changed_ = true;  // Only its leader counts a shard's sessions.
-  balancer_.role_changed(local.id, change);
-  if (change.role == raft::RoleName::kLeader) {
-    storage_.sources().use_replica(local, router_.to_fronts());
-    proposer_.lead(local);
-    local.client.serve(shards_.identity().node, router_.to_fronts());
-    lanes_.leads(local);
-    performer_.resend_wills(local);
-  } else {
-    local.step_down(router_.to_fronts());
-    if (!local.known.follows_outline()) {
-      outlines_.follow_leader(local.known);
-    }
-  }
-  outlines_.announce(local);
-}
-
-void ShardServer::apply(raft::GroupId group, const raft::Entry& entry,
-                        const raft::Configuration& configuration) {
-  if (!shards_.failure().empty()) {
-    return;
-  }
-  if (group == membership::kMetaGroup || entry.kind == raft::EntryKind::kConfiguration) {
-    members_.wake();
-  }
-  if (group == membership::kMetaGroup) {
-    if (const auto applied = storage_.meta().apply(entry, configuration); !applied) {
-      shards_.fail_with(group, applied.error().text);
-    }
-    return;
-  }
-  LocalShard& local = shards_.at(shard_of(group));
-  const Instant now = shards_.now();
-  if (const auto applied = local.replica->apply(entry, configuration, now); !applied) {
-    shards_.fail_with(group, applied.error().text);
-    return;
-  }
-  holdings_changed_ = true;
-  const shard::Effects& effects = local.replica->effects();
-  storage_.follow_payloads(*local.replica);
-  storage_.sources().feed_fronts(local, router_.to_fronts());
-
-  // The effects are sent before the answers that report the requests as done.
-  Answers done;
-  if (local.leadership) {
-    local.leadership->applied(entry.position(), now, done);
-  }
-  if (peers_.exist()) {
-    leases_.applied(local, now);
-    outlines_.applied(local, now);
-  }
-  if (local.leadership) {
-    probe_.applied(effects);
-    local.leadership->entry_times().applied(entry.position().index, now, probe_);
-    performer_.perform(local, effects);
-    router_.send(done);
-  }
-}
-
-raft::LogIndex ShardServer::durable(raft::GroupId group) {
-  return group == membership::kMetaGroup ? storage_.meta().saved_index()
-                                         : shards_.replica(shard_of(group)).saved_index();
-}
-
-std::optional<raft::InstallSnapshot> ShardServer::snapshot(raft::GroupId group) {
-  return storage_.open_snapshot(group);
-}
-
-void ShardServer::install(raft::GroupId group, const raft::InstallSnapshot& snapshot) {
-  if (!shards_.failure().empty()) {
-    return;
-  }
-  storage_.install(group, snapshot, router_.to_fronts());
-  members_.wake();
-  if (group != membership::kMetaGroup && shards_.failure().empty()) {
-    leases_.applied(shards_.at(shard_of(group)), shards_.now());
-    holdings_changed_ = true;
-  }
-}
-
-void ShardServer::read_ready(raft::GroupId group, raft::ReadToken token) {
-  barriers_.read_ready(shard_of(group), token);
-}
-
-void ShardServer::read_lost(raft::GroupId /*group*/, raft::ReadToken token) {
-  barriers_.read_lost(token);
 }
 
 // --- start and stop ------------------------------------------------------------------------------

@@ -1,11 +1,11 @@
-// A ShardServer runs the shards of one thread, and connects fronts, logs, state machines and the
+// A ShardServer runs the shards of a node, and connects fronts, logs, state machines and the
 // commit thread. Its roles do the work, each with its own state; this class calls them in order.
 //
 // In each turn, the caller hands in the input (requests, publishes, finished work of the commit
 // thread, messages of other nodes), calls `turn`, and takes the output: answers for the fronts,
 // work for the commit thread, and frames and snapshots for other nodes.
 //
-// Thread: one shard thread, or an I/O thread that has the shards beside its front. Pure.
+// Thread: the exchange, which is the first I/O thread; for `workers`, see there. Pure.
 #pragma once
 
 #include <memory>
@@ -13,6 +13,8 @@
 #include <utility>
 #include <vector>
 
+#include "broker/shard_server/server/apply/raft_events.h"
+#include "broker/shard_server/server/apply/workers.h"
 #include "broker/shard_server/server/batch_exchange.h"
 #include "broker/shard_server/server/leader_balancer.h"
 #include "broker/shard_server/server/membership_driver.h"
@@ -22,7 +24,7 @@ namespace godwit::shard_server {
 
 using records::LaneSequence;
 
-class ShardServer final : private replica::StateMachine, private replica::Observer {
+class ShardServer {
  public:
   ShardServer(const ServerPorts& ports, const ServerIdentity& identity, const ServerLimits& limits,
               const replica::DriverOptions& options);
@@ -75,7 +77,13 @@ class ShardServer final : private replica::StateMachine, private replica::Observ
 
   // --- the turn --------------------------------------------------------------------------------
 
+  // Runs a whole turn on this thread.
   void turn();
+  // Between these two halves of a turn, the caller has all jobs of `workers` done, and uses the
+  // shard server for nothing else.
+  void begin_turn();
+  void end_turn();
+  [[nodiscard]] Workers& workers() { return workers_; }
   [[nodiscard]] Answers take_answers();
   [[nodiscard]] std::vector<replica::CommitWork> take_work();
   // The result is always empty on a single node.
@@ -116,20 +124,10 @@ class ShardServer final : private replica::StateMachine, private replica::Observ
   [[nodiscard]] const Gossip& gossip() const { return peers_.gossip(); }
 
  private:
-  // StateMachine.
-  void apply(raft::GroupId group, const raft::Entry& entry,
-             const raft::Configuration& configuration) override;
-  raft::LogIndex durable(raft::GroupId group) override;
-  std::optional<raft::InstallSnapshot> snapshot(raft::GroupId group) override;
-  void install(raft::GroupId group, const raft::InstallSnapshot& snapshot) override;
-  // Observer.
-  void role_changed(raft::GroupId group, const raft::RoleChange& change) override;
-  void read_ready(raft::GroupId group, raft::ReadToken token) override;
-  void read_lost(raft::GroupId group, raft::ReadToken token) override;
-
   const Duration heartbeat_interval_;
   Instant last_turn_ = Instant::min();
-  bool holdings_changed_ = false;  // An entry was applied or a role changed in this turn.
+  Instant begun_;  // The start of the present turn.
+  RaftEvents events_;
   // Each of these uses only those above it.
   Probe probe_;
   PeerNodes peers_;
@@ -147,6 +145,8 @@ class ShardServer final : private replica::StateMachine, private replica::Observ
   WitnessExchange witnesses_;
   GroupExchange groups_;
   BatchExchange batches_;
+  Applier applier_;
+  Workers workers_;
 };
 
 }  // namespace godwit::shard_server

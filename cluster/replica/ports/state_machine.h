@@ -9,16 +9,21 @@
 
 namespace godwit::replica {
 
-// One StateMachine serves all groups of a shard thread, and is called on that thread.
-class StateMachine {
+// An EntryReceiver takes committed entries, on the thread that has their group at present.
+class EntryReceiver {
  public:
-  virtual ~StateMachine() = default;
+  virtual ~EntryReceiver() = default;
 
   // Applies the next entry; each comes once and in order. Entries of all kinds come, because each
   // advances the applied index. `configuration` is in force from this entry on, and must be stored
   // with every durable state and snapshot.
   virtual void apply(raft::GroupId group, const raft::Entry& entry,
                      const raft::Configuration& configuration) = 0;
+};
+
+// One StateMachine serves all groups of a driver, and is called on the driver's thread.
+class StateMachine : public EntryReceiver {
+ public:
   // Returns the applied index of the state that would survive a crash.
   virtual raft::LogIndex durable(raft::GroupId group) = 0;
   // Returns the state to send to a peer that lags, or nothing if there is no such state yet.

@@ -147,18 +147,23 @@ void ShardStorage::save(ShardReplica& replica) {
   follow_payloads(replica);  // A save drops retained messages that have expired.
 }
 
-void ShardStorage::save_due() {
-  save_meta();
+std::vector<ShardId> ShardStorage::due_saves(std::size_t count) {
   const Instant now = shards_.now();
-  bool may_save = shards_.failure().empty();
-  const auto save_if_due = [&](const LocalShard& local) {
-    if (may_save && local.replica->is_save_due(now)) {
-      may_save = false;
+  std::vector<ShardId> due;
+  const auto add_if_due = [&](const LocalShard& local) {
+    if (due.size() < count && local.replica->is_save_due(now) && shards_.failure().empty()) {
+      due.push_back(local.id);
       saved_last_ = local.id;
-      save(*local.replica);
     }
   };
-  shards_.for_each_busy(save_if_due, shards_.after(saved_last_));
+  shards_.for_each_busy(add_if_due, shards_.after(saved_last_));
+  return due;
+}
+
+void ShardStorage::save_due() {
+  for (const ShardId shard : due_saves(1)) {
+    save(shards_.replica(shard));
+  }
 }
 
 void ShardStorage::save_all() {

@@ -54,6 +54,9 @@ class ShardStorage {
   // Saves at most one shard. Often all shards are due at once, and clients would have to wait until
   // all of them are saved.
   void save_due();
+  // Returns up to `count` shards that are due to be saved, which take turns.
+  [[nodiscard]] std::vector<ShardId> due_saves(std::size_t count);
+  void save_meta();
   void save_all();
   void finish(const Finished& finished);
   // Passes the entries that were read from the log on disk to the driver.
@@ -87,7 +90,6 @@ class ShardStorage {
  private:
   // Gives a group the state that the store has under `generation`. Returns false after a failure.
   bool load(raft::GroupId group, const raft::SnapshotMeta& applied, std::uint32_t generation);
-  void save_meta();
   void save(ShardReplica& replica);
 
   const storage::Store& store_;

@@ -17,7 +17,7 @@
 
 #include "base/threads/runner.h"
 #include "broker/admin/control.h"
-#include "broker/node/shards/backup_exchange.h"
+#include "broker/node/shards/backup/backup_exchange.h"
 #include "broker/node/store/node_store.h"
 #include "broker/shard_server/backup/backup_source.h"
 #include "broker/shard_server/backup/backup_window.h"

@@ -1,7 +1,7 @@
 // The Performer performs the effects of the entries of shards that are led here. They become
 // answers for the process that has the connection, and messages for other shards and nodes.
 //
-// Owned by the shard server, used on its thread. Pure.
+// The shard server has one, and so has each worker. Pure.
 #pragma once
 
 #include <utility>
@@ -22,6 +22,7 @@ class Performer {
   void resend_wills(LocalShard& local);
   // Keeps due wills from the fronts, or ends that. Returns whether they were held until now.
   bool hold_wills(bool holds) { return std::exchange(holds_wills_, holds); }
+  [[nodiscard]] bool holds_wills() const { return holds_wills_; }
   // Replies to the attach requests of processes that an earlier entry has attached already.
   void reply_to_attached(LocalShard& local);
 

@@ -1,4 +1,4 @@
-#include "broker/node/shards/backup_exchange.h"
+#include "broker/node/shards/backup/backup_exchange.h"
 
 #include <sys/resource.h>
 #include <unistd.h>

@@ -7,7 +7,7 @@
 #include <map>
 #include <optional>
 
-#include "broker/shard_server/server/performer.h"
+#include "broker/shard_server/server/leading/performer.h"
 
 namespace godwit::shard_server {
 

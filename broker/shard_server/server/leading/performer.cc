@@ -1,4 +1,4 @@
-#include "broker/shard_server/server/performer.h"
+#include "broker/shard_server/server/leading/performer.h"
 
 #include <utility>
 

@@ -1,4 +1,4 @@
-#include "broker/node/shards/backup_job.h"
+#include "broker/node/shards/backup/backup_job.h"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "broker/shard_server/server/proposer.h"
+#include "broker/shard_server/server/leading/proposer.h"
 
 #include <algorithm>
 #include <array>
