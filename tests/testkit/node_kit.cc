@@ -241,13 +241,10 @@ void NodeKit::take_finished() {
   }
 }
 
-void NodeKit::turn() { stalled_turn({}); }
-
-void NodeKit::stalled_turn(Duration stall) {
+void NodeKit::turn() {
   take_finished();
   server_->begin_turn();
   interleave_workers();
-  pass(stall);
   turn_->end();
 }
 

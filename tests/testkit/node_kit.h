@@ -99,8 +99,6 @@ class NodeKit final : public Clock, public Random, private TurnOutput {
 
   // Runs a turn of the shard thread, after which its answers can be taken.
   void turn();
-  // Runs a turn in which a worker stalls for so long.
-  void stalled_turn(Duration stall);
   // Runs a turn of the shard server before any front exists. The shard server keeps its answers.
   void turn_alone();
   // Runs a commit cycle on the gathered work; the shard thread gets the result in its next turn.
