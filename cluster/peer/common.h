@@ -1,5 +1,5 @@
-// Common is the state that all streams of a node share. It is private to the room, and only the
-// peer thread uses it.
+// Common is the state that all streams of a peer thread share. It is private to the room, and only
+// that thread uses it.
 #pragma once
 
 #include <grpcpp/completion_queue.h>
@@ -16,8 +16,9 @@ namespace godwit::peer {
 
 struct Common {
   Common(const Settings& its_settings, const Certificates& its_certificates, const Ports& ports,
-         grpc::ServerCompletionQueue& its_queue)
-      : settings(its_settings),
+         grpc::ServerCompletionQueue& its_queue, std::size_t its_thread)
+      : thread(its_thread),
+        settings(its_settings),
         certificates(its_certificates),
         queue(its_queue),
         receiver(ports.receiver),
@@ -27,6 +28,7 @@ struct Common {
         probe(ports.metrics),
         roster(settings.self) {}
 
+  const std::size_t thread;
   const Settings settings;
   const Certificates& certificates;
   grpc::ServerCompletionQueue& queue;
@@ -61,7 +63,8 @@ struct Common {
     return when;
   }
 
-  // A link or a stream has ended and may be destroyed, though not in its own callback.
+  // A link or a stream has ended and may be destroyed, or has to move, though not in its own
+  // callback.
   bool something_over = false;
 
   // Counts and logs a refusal. `address` is the one in the Hello, or the one that was dialed.

@@ -24,7 +24,10 @@ std::optional<StreamKind> kind_of(const std::string& method) {
 }  // namespace
 
 IncomingStream::IncomingStream(Common& common, Owner& owner, grpc::AsyncGenericService& service)
-    : common_(common), owner_(owner), window_(common.settings.credit_bytes) {
+    : common_(&common),
+      owner_(owner),
+      first_thread_(common.thread),
+      window_(common.settings.credit_bytes) {
   context_.AsyncNotifyWhenDone(cancelled_.tag());
   service.RequestCall(&context_, &stream_, &common.queue, &common.queue, called_.tag());
 }
@@ -32,7 +35,7 @@ IncomingStream::IncomingStream(Common& common, Owner& owner, grpc::AsyncGenericS
 void IncomingStream::was_called(bool ok) {
   if (!ok) {
     state_ = State::kOver;  // The server has shut down; no "done" event follows.
-    common_.something_over = true;
+    common_->something_over = true;
     return;
   }
   watching_ = true;
@@ -44,7 +47,7 @@ void IncomingStream::was_called(bool ok) {
     refuse(Refusal::kUnknownStream);
   } else {
     kind_ = *kind;
-    look_after(common_.settings.hello_deadline);
+    look_after(common_->settings.hello_deadline);
     read();
   }
 }
@@ -70,11 +73,11 @@ Result<void, Refusal> IncomingStream::take(Bytes message) {
   if (state_ == State::kGreeting) {
     return greet(message);
   }
-  if (is_pulse(message) && common_.has_pulses_with(peer_)) {
+  if (is_pulse(message) && common_->has_pulses_with(peer_)) {
     read();
     return {};
   }
-  if (message.size() > common_.settings.batch_bytes_max + kBatchHeadBytes) {
+  if (message.size() > common_->settings.batch_bytes_max + kBatchHeadBytes) {
     return fail(Refusal::kOversizeBatch);
   }
   auto batch = decode_batch(message);
@@ -84,7 +87,7 @@ Result<void, Refusal> IncomingStream::take(Bytes message) {
   if (const auto expected = window_.arrived(batch->number, message.size()); !expected) {
     return expected;
   }
-  common_.probe.batch_received(kind_, message.size());
+  common_->probe.batch_received(kind_, message.size());
   held_.emplace();
   held_->from = as_;
   held_->address = peer_.address;
@@ -102,23 +105,56 @@ Result<void, Refusal> IncomingStream::greet(ByteView message) {
     return fail(hello.error());
   }
   peer_ = std::move(hello->identity);
-  const auto accepted = common_.roster.judge(peer_, certified_names());
+  auto seat = owner_.seat_of(peer_.address);
+  if (!seat) {
+    return fail(seat.error());
+  }
+  seat_ = *std::move(seat);
+  if (*seat_ == first_thread_) {
+    return admit();
+  }
+  state_ = State::kMoving;
+  deadline_ = kNever;
+  common_->something_over = true;
+  return {};
+}
+
+std::size_t IncomingStream::depart() {
+  read_.pass_to(*seat_);
+  written_.pass_to(*seat_);
+  cancelled_.pass_to(*seat_);
+  finished_.pass_to(*seat_);
+  return *seat_;
+}
+
+void IncomingStream::arrive(Common& common, bool is_stopping) {
+  common_ = &common;
+  state_ = State::kGreeting;
+  if (is_stopping) {
+    refuse(Refusal::kStopping);
+  } else if (const auto admitted = admit(); !admitted) {
+    refuse(admitted.error());
+  }
+}
+
+Result<void, Refusal> IncomingStream::admit() {
+  const auto accepted = common_->roster.judge(peer_, certified_names());
   if (!accepted) {
     return fail(accepted.error());
   }
   as_ = accepted->as;
   if (!is_guest(as_)) {
-    common_.roster.enter(peer_);
+    common_->roster.enter(peer_);
   }
   state_ = State::kOpen;
   deadline_ = kNever;
-  write(common_.hello());
+  write(common_->hello());
   read();
   return {};
 }
 
 std::optional<std::vector<std::string>> IncomingStream::certified_names() const {
-  if (!common_.settings.tls) {
+  if (!common_->settings.tls) {
     return std::nullopt;
   }
   auto found = context_.auth_context()->FindPropertyValues("x509_subject_alternative_name");
@@ -135,8 +171,8 @@ std::optional<std::vector<std::string>> IncomingStream::certified_names() const 
 }
 
 void IncomingStream::hand_over() {
-  if (!common_.receiver.receive(*held_)) {
-    common_.probe.receiver_was_full();
+  if (!common_->receiver.receive(*held_)) {
+    common_->probe.receiver_was_full();
     look_after(kOfferAgain);
     return;
   }
@@ -162,14 +198,14 @@ void IncomingStream::confirm() {
 }
 
 void IncomingStream::pulse() {
-  if (state_ == State::kOpen && !writing_ && !has_written_ && common_.has_pulses_with(peer_)) {
+  if (state_ == State::kOpen && !writing_ && !has_written_ && common_->has_pulses_with(peer_)) {
     write(encode_pulse());
   }
   has_written_ = false;
 }
 
 void IncomingStream::look_after(Duration delay) {
-  deadline_ = std::min(deadline_, common_.look_after(delay));
+  deadline_ = std::min(deadline_, common_->look_after(delay));
 }
 
 void IncomingStream::write(Bytes message) {
@@ -189,7 +225,7 @@ void IncomingStream::on_written(bool ok) {
 
 void IncomingStream::look(Instant now) {
   if (deadline_ > now) {
-    common_.look_at(deadline_);
+    common_->look_at(deadline_);
     return;
   }
   deadline_ = kNever;
@@ -207,13 +243,13 @@ void IncomingStream::look(Instant now) {
 
 // The other node gets the reason after any pending write, if it reads that write in time.
 void IncomingStream::refuse(Refusal why) {
-  common_.refused(why, peer_.address, kind_);
+  common_->refused(why, peer_.address, kind_);
   status_ = {grpc::StatusCode::FAILED_PRECONDITION, std::string(name_of(why))};
   leave();
   if (reading_) {
     context_.TryCancel();
   } else if (writing_) {
-    look_after(common_.settings.hello_deadline);
+    look_after(common_->settings.hello_deadline);
   }
   finish_if_idle();
 }
@@ -227,14 +263,14 @@ void IncomingStream::close() {
 }
 
 void IncomingStream::review(bool is_renamed) {
-  if (state_ == State::kOpen && (is_renamed || !common_.still_accepts(peer_, as_))) {
+  if (state_ == State::kOpen && (is_renamed || !common_->still_accepts(peer_, as_))) {
     close();
   }
 }
 
 void IncomingStream::leave() {
   if (state_ == State::kOpen && !is_guest(as_)) {
-    common_.roster.leave(peer_);
+    common_->roster.leave(peer_);
   }
   state_ = State::kClosing;
   deadline_ = kNever;
@@ -250,12 +286,12 @@ void IncomingStream::finish_if_idle() {
 void IncomingStream::was_cancelled(bool /*ok*/) {
   watching_ = false;
   close();
-  common_.something_over = true;
+  common_->something_over = true;
 }
 
 void IncomingStream::finished(bool /*ok*/) {
   state_ = State::kOver;
-  common_.something_over = true;
+  common_->something_over = true;
 }
 
 }  // namespace godwit::peer

@@ -6,7 +6,9 @@
 //
 // The stream holds at most one batch, and reads the next when the Receiver has taken it.
 //
-// The peer thread owns and uses the stream, and destroys it when it is over.
+// One peer thread at a time owns and uses the stream. gRPC gives a call to any thread, and only the
+// Hello says who calls. If that node has its seat at another thread, the stream is `moving` until
+// it arrives there. The last owner destroys it when it is over.
 #pragma once
 
 #include <grpcpp/generic/async_generic_service.h>
@@ -14,6 +16,7 @@
 
 #include "cluster/peer/common.h"
 #include "cluster/peer/flow/receive_window.h"
+#include "cluster/peer/security/seats.h"
 #include "cluster/peer/support/event.h"
 
 namespace godwit::peer {
@@ -25,6 +28,8 @@ class IncomingStream {
     // Reports that the awaited call has arrived, so another stream has to wait for the next call.
     // An error refuses the call.
     virtual Result<void, Refusal> called() = 0;
+    // Returns the seat of the node that calls. An error refuses the call.
+    virtual Result<Seat, Refusal> seat_of(const std::string& address) = 0;
 
    protected:
     ~Owner() = default;
@@ -45,8 +50,16 @@ class IncomingStream {
   // `is_renamed`: the other node then knows this one by a former id.
   void review(bool is_renamed);
 
+  [[nodiscard]] bool is_moving() const { return state_ == State::kMoving; }
+  // Has the events of a moving stream passed to the thread of its seat, and returns that thread.
+  [[nodiscard]] std::size_t depart();
+  // Goes on with the Hello on the thread of the seat.
+  void arrive(Common& common, bool is_stopping);
+  // Returns the thread that took the call, and whose completion queue gets the stream's events.
+  [[nodiscard]] std::size_t first_thread() const { return first_thread_; }
+
  private:
-  enum class State : std::uint8_t { kWaiting, kGreeting, kOpen, kClosing, kOver };
+  enum class State : std::uint8_t { kWaiting, kGreeting, kMoving, kOpen, kClosing, kOver };
 
   void was_called(bool ok);
   void on_read(bool ok);
@@ -56,6 +69,7 @@ class IncomingStream {
 
   [[nodiscard]] Result<void, Refusal> take(Bytes message);
   [[nodiscard]] Result<void, Refusal> greet(ByteView message);
+  [[nodiscard]] Result<void, Refusal> admit();
   [[nodiscard]] std::optional<std::vector<std::string>> certified_names() const;
   void read();
   void hand_over();
@@ -67,8 +81,10 @@ class IncomingStream {
   void leave();
   void finish_if_idle();
 
-  Common& common_;
-  Owner& owner_;
+  Common* common_;
+  Owner& owner_;  // It is not used after the Hello.
+  const std::size_t first_thread_;
+  Seat seat_;
 
   grpc::GenericServerContext context_;
   grpc::GenericServerAsyncReaderWriter stream_{&context_};

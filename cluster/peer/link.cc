@@ -16,9 +16,10 @@ constexpr std::string_view kUnreachableAdvice =
 
 }  // namespace
 
-Link::Link(Common& common, std::string address)
+Link::Link(Common& common, std::string address, Seat seat)
     : common_(common),
       address_(std::move(address)),
+      seat_(std::move(seat)),
       backoff_(common.settings.redial_first, common.settings.redial_longest),
       deadline_(common.clock.now()) {
   common.look_at(deadline_);

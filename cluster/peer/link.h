@@ -14,6 +14,7 @@
 
 #include "cluster/peer/flow/backoff.h"
 #include "cluster/peer/outgoing_stream.h"
+#include "cluster/peer/security/seats.h"
 
 namespace godwit::peer {
 
@@ -21,7 +22,7 @@ namespace godwit::peer {
 class Link final : public OutgoingStream::Owner {
  public:
   // The link dials at the next call of look().
-  Link(Common& common, std::string address);
+  Link(Common& common, std::string address, Seat seat);
 
   // Returns the node at the other end, or nothing if the link is not up.
   [[nodiscard]] std::optional<NodeId> node() const;
@@ -55,6 +56,7 @@ class Link final : public OutgoingStream::Owner {
 
   Common& common_;
   const std::string address_;
+  const Seat seat_;  // It keeps the address at this thread.
   Backoff backoff_;
   State state_ = State::kResting;
   bool closed_ = false;

@@ -1,18 +1,20 @@
-// PeerThread runs all streams between nodes. It waits for gRPC's events and for mail. It is private
-// to the room; other rooms use Peers.
+// A PeerThread runs the streams to and from the nodes that have their seats at it. It waits for
+// gRPC's events and for mail. It is private to the room; other rooms use Peers.
 //
-// The thread waits inside gRPC, so mail wakes it with `bell_`, a gRPC alarm that is due at once.
-// The mailbox is drained only when the alarm has fired, because it must not be set again earlier.
+// A mailbox is drained only when its bell has rung, because the bell must not ring again earlier.
 //
-// Peers owns this object. The owner's thread calls start() and stop(); any thread may call post(),
-// connect() and renew(). The private methods, except wake(), run on the peer thread.
+// A call stays bound to the completion queue that took it. So a thread that has lent an incoming
+// stream to another thread passes its events on, and does not stop before that stream is over.
+//
+// Peers owns this object. Any thread may call post() and connect(), and the owner's thread calls
+// the other public methods. The private methods run on the peer thread.
 #pragma once
 
-#include <grpcpp/alarm.h>
 #include <grpcpp/server.h>
 #include <atomic>
 #include <future>
 #include <memory>
+#include <mutex>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -21,16 +23,41 @@
 #include "base/threads/runner.h"
 #include "cluster/peer/incoming_stream.h"
 #include "cluster/peer/link.h"
+#include "cluster/peer/support/bell.h"
+#include "cluster/peer/support/shared_random.h"
 
 namespace godwit::peer {
 
-class PeerThread final : public Waker, public IncomingStream::Owner {
+class PeerThread;
+
+// A ThreadGroup holds the peer threads and what they share. It is complete before they start.
+struct ThreadGroup {
+  ThreadGroup(std::size_t count, Random& its_random) : seats(count), random(its_random) {}
+
+  Seats seats;
+  SharedRandom random;
+  std::atomic<std::size_t> mail_bytes = 0;
+  std::mutex connect_mutex;  // It gives all threads the lists of members in the same order.
+  std::string address;
+  int port = 0;
+
+  // The order matters: the certificates outlive the server, the queues outlive their operations,
+  // and the server outlives its streams.
+  Certificates certificates;
+  std::vector<std::unique_ptr<grpc::ServerCompletionQueue>> queues;
+  grpc::AsyncGenericService service;
+  std::unique_ptr<grpc::Server> server;
+  std::vector<std::unique_ptr<PeerThread>> threads;
+};
+
+// NOLINTNEXTLINE(cppcoreguidelines-virtual-class-destructor): the class is final.
+class PeerThread final : public IncomingStream::Owner {
  public:
-  // Limits on the number and the bytes of the sends in the mailbox.
+  // These limit the sends in one mailbox, and the bytes in those of all threads.
   static constexpr std::size_t kMailItemsMax = 16384;
   static constexpr std::size_t kMailBytesMax = std::size_t{256} * 1024 * 1024;
   // Limit on the streams that wait for their first message. All 64 members and all applicants
-  // may dial at once, with four streams each.
+  // may dial at once, with four streams each. As many may be moving to this thread.
   static constexpr std::size_t kGreetingMax = 512;
 
   struct Send {
@@ -39,30 +66,43 @@ class PeerThread final : public Waker, public IncomingStream::Owner {
     SendToken token;
     Frames frames;
   };
-  struct Stop {};
-  using Mail = std::variant<Send, Members, Stop>;
+  struct Connect {
+    Members members;
+    SeatsByAddress seats;
+  };
 
-  // Starts the thread. The node is listening when this function returns.
-  static Result<std::unique_ptr<PeerThread>> start(Settings settings, const Ports& ports);
+  PeerThread(ThreadGroup& group, std::size_t number, const Settings& settings, const Ports& ports);
+  void start();
 
-  // Any thread may call this. If it returns false, `send` is unchanged.
+  // If this returns false, `send` is unchanged.
   [[nodiscard]] bool post(Send& send);
-  void connect(Members members) { static_cast<void>(mailbox_.post_always(std::move(members))); }
-  void stop();
-  // Thread: any.
-  void renew(Tls tls) { certificates_.renew(std::move(tls)); }
-  [[nodiscard]] const std::string& address() const { return common_->settings.self.address; }
-  [[nodiscard]] int port() const { return port_; }
+  void connect(Connect list) { static_cast<void>(mailbox_.post_always(std::move(list))); }
+  // Closes all streams. The future is ready when they are over.
+  [[nodiscard]] std::future<void> close();
+  // Ends the thread. The streams of all threads must be over, and the server must be down.
+  void join();
 
  private:
-  PeerThread() = default;
+  struct Stop {};
+  using Mail = std::variant<Send, Connect, Stop>;
 
-  void wake() override;
+  // The peer threads tell each other these things, also while they stop.
+  using Lent = std::unique_ptr<IncomingStream>;
+  struct Passed {
+    Event* event;
+    bool ok;
+  };
+  struct LentIsOver {};
+  using Note = std::variant<Lent, Passed, LentIsOver>;
+
+  void tell(std::size_t thread, Note note);
+  void on_notes(bool ok);
+  void sweep_incoming();
   void on_mail(bool ok);
   void run();
   void take_mail();
   void take(Send& send);
-  void take(Members& members);
+  void take(Connect& list);
   void take(const Stop& stop);
   [[nodiscard]] bool may_know(const std::string& address) const;
   void look(Instant now);
@@ -71,21 +111,22 @@ class PeerThread final : public Waker, public IncomingStream::Owner {
   void wait_for_call();
 
   Result<void, Refusal> called() override;
+  Result<Seat, Refusal> seat_of(const std::string& address) override;
 
-  // The order matters: the certificates outlive the server, the queue outlives its operations, and
-  // the server outlives its streams.
-  Certificates certificates_;
-  std::unique_ptr<grpc::ServerCompletionQueue> queue_;
-  grpc::AsyncGenericService service_;
-  std::unique_ptr<grpc::Server> server_;
-  std::unique_ptr<Common> common_;
+  ThreadGroup& group_;
+  Common common_;
 
-  int port_ = 0;
-  grpc::Alarm bell_;
   EventOf<PeerThread, &PeerThread::on_mail> mail_event_{*this};
-  Mailbox<Mail> mailbox_{kMailItemsMax, *this};
-  std::atomic<std::size_t> mail_bytes_ = 0;
+  Bell bell_{common_.queue, mail_event_};
+  Mailbox<Mail> mailbox_{kMailItemsMax, bell_};
   std::vector<Mail> mail_;
+
+  EventOf<PeerThread, &PeerThread::on_notes> notes_event_{*this};
+  Bell notes_bell_{common_.queue, notes_event_};
+  Mailbox<Note> notes_box_{0, notes_bell_};  // Each stream has at most three notes in it.
+  std::vector<Note> notes_;
+  std::atomic<std::size_t> arriving_ = 0;  // This many streams are moving to this thread.
+  std::size_t lent_ = 0;  // Other threads have this many streams whose calls this one took.
 
   std::vector<std::unique_ptr<Link>> links_;
   std::vector<std::unique_ptr<IncomingStream>> incoming_;

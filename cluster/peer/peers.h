@@ -5,7 +5,8 @@
 //   (*peers)->send(to, StreamKind::kRaft, token, std::move(frames));
 //
 // Every node dials every other node. It sends on the streams that it opened, and receives on the
-// streams that others opened to it. One thread serves all streams (ADR 0013).
+// streams that others opened to it. One of `Settings::threads` threads serves all streams to and
+// from a node (ADR 0013).
 //
 // The application owns this object. Any thread may call connect(), renew() and send(); only the
 // owner's thread calls the rest.
@@ -25,7 +26,8 @@
 
 namespace godwit::peer {
 
-// These objects outlive the streams. Only the peer thread uses `random` and `metrics`.
+// These objects outlive the streams. The peer threads use `random` one at a time. Each adds its own
+// rows to `metrics`, so a reader adds up the rows of one name.
 struct Ports {
   Receiver& receiver;
   Clock& clock;
@@ -34,7 +36,7 @@ struct Ports {
   MetricSheet& metrics;
 };
 
-class PeerThread;
+struct ThreadGroup;
 
 class Peers final : public Sender {
  public:
@@ -65,8 +67,8 @@ class Peers final : public Sender {
   void stop();
 
  private:
-  explicit Peers(std::unique_ptr<PeerThread> thread);
-  std::unique_ptr<PeerThread> thread_;
+  explicit Peers(std::unique_ptr<ThreadGroup> group);
+  std::unique_ptr<ThreadGroup> group_;
   bool stopped_ = false;
 };
 

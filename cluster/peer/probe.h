@@ -1,6 +1,6 @@
 // The metrics of the streams between nodes, as events. docs/operations/metrics.md describes them.
 //
-// Thread: the peer thread.
+// Thread: each peer thread has its own Probe, with its own rows in the sheet.
 #pragma once
 
 #include <array>

@@ -60,6 +60,7 @@ Result<std::unique_ptr<NodePeers>, Problems> NodePeers::listen(
     settings.self.features.min = peer::kScaleLevel;
   }
   settings.listen = listen_address(config.bind);
+  settings.threads = config.peer_threads;
   settings.queue_bytes_max = kQueueBytesMax;
   settings.batch_bytes_max = kPeerSendBytesMax;
   if (certificate.judged != nullptr) {

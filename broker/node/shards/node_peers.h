@@ -90,7 +90,7 @@ class NodePeers {
   Instant next_progress_ = Instant::min();
   os::BootClock clock_;
   crypto::KernelRandom random_;
-  MetricSheet metrics_;  // The peer thread writes these metrics.
+  MetricSheet metrics_;  // The peer threads write these metrics.
   MetricSheet log_metrics_;
   peer::GrpcLog grpc_log_;
   transport::PeerTransport transport_;

@@ -66,7 +66,7 @@ using PeerEvent = std::variant<FrameFrom, BatchFrom, ChunkFrom, Met, Parted, Rep
                                ProgressFrom, Unreachable, Delayed, SnapshotSent>;
 
 // This port takes the events for the shard server's thread. Its functions must not block. Thread:
-// the peer thread, the snapshot sender's thread and the shard server's thread call them.
+// the peer threads, the snapshot sender's thread and the shard server's thread call them.
 class PeerEventReceiver {
  public:
   virtual ~PeerEventReceiver() = default;

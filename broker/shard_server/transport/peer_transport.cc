@@ -250,10 +250,10 @@ bool PeerTransport::read(const peer::Received& received, std::vector<PeerEvent>&
     events.emplace_back(FrameFrom{received.from, *std::move(frame)});
     return true;
   }
+  if (received.stream == StreamKind::kData) {
+    return read_data(received, events);
+  }
   return std::ranges::all_of(received.frames, [&](const peer::Frame& frame) {
-    if (received.stream == StreamKind::kData) {
-      return read_peer_batch(received.from, frame, events);
-    }
     if (received.stream == StreamKind::kStatus) {
       return read_status(received, frame, events);
     }
@@ -265,9 +265,21 @@ bool PeerTransport::read(const peer::Received& received, std::vector<PeerEvent>&
   });
 }
 
-bool PeerTransport::read_peer_batch(NodeId from, const peer::Frame& frame,
+bool PeerTransport::read_data(const peer::Received& received, std::vector<PeerEvent>& events) {
+  std::unique_lock lock(parts_mutex_);
+  auto parts = incoming_parts_.extract(incoming_parts_.try_emplace(received.from).first);
+  lock.unlock();
+  const bool is_read = std::ranges::all_of(received.frames, [&](const peer::Frame& frame) {
+    return read_peer_batch(received.from, parts.mapped(), frame, events);
+  });
+  lock.lock();
+  incoming_parts_.insert(std::move(parts));
+  return is_read;
+}
+
+bool PeerTransport::read_peer_batch(NodeId from, BatchParts& parts, const peer::Frame& frame,
                                     std::vector<PeerEvent>& events) {
-  const auto whole = incoming_parts_[from].join(frame.header.kind, frame.body);
+  const auto whole = parts.join(frame.header.kind, frame.body);
   if (!whole || !*whole) {
     return whole.has_value();
   }
@@ -347,7 +359,10 @@ void PeerTransport::peer_up(const peer::Identity& peer, std::uint32_t level) {
 }
 
 void PeerTransport::peer_down(const peer::Identity& peer) {
-  incoming_parts_.erase(peer.node);
+  {
+    const std::lock_guard lock(parts_mutex_);
+    incoming_parts_.erase(peer.node);
+  }
   calls_.down(peer.node);
   backlogs_.set_level(peer.node, 0);
   snapshot_sender_.lost(peer.node);

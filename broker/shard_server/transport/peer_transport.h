@@ -8,6 +8,7 @@
 #pragma once
 
 #include <map>
+#include <mutex>
 #include <vector>
 
 #include "base/telemetry/log.h"
@@ -35,7 +36,7 @@ struct TransportSettings {
 
 class PeerTransport final : public peer::Receiver, private SnapshotSender::Way {
  public:
-  // The ports outlive the PeerTransport. `metrics` belongs to the peer thread.
+  // The ports outlive the PeerTransport. `metrics` belongs to the peer threads.
   struct Ports {
     PeerEventReceiver& receiver;
     const Clock& clock;
@@ -92,7 +93,8 @@ class PeerTransport final : public peer::Receiver, private SnapshotSender::Way {
 
   // Each of these returns false if the data cannot be decoded.
   [[nodiscard]] bool read(const peer::Received& received, std::vector<PeerEvent>& events);
-  [[nodiscard]] bool read_peer_batch(NodeId from, const peer::Frame& frame,
+  [[nodiscard]] bool read_data(const peer::Received& received, std::vector<PeerEvent>& events);
+  [[nodiscard]] bool read_peer_batch(NodeId from, BatchParts& parts, const peer::Frame& frame,
                                      std::vector<PeerEvent>& events);
   [[nodiscard]] bool read_note(NodeId from, const peer::Frame& frame,
                                std::vector<PeerEvent>& events) const;
@@ -107,8 +109,10 @@ class PeerTransport final : public peer::Receiver, private SnapshotSender::Way {
   const membership::Shape shape_;
   Probe probe_;
   const Log log_;
-  peer::Sender* sender_ = nullptr;               // Set by `open`.
-  std::map<NodeId, BatchParts> incoming_parts_;  // Incoming peer batches; peer thread only.
+  peer::Sender* sender_ = nullptr;  // Set by `open`.
+  // A peer thread takes a node's entry out while it decodes, so the mutex guards only the map.
+  std::mutex parts_mutex_;
+  std::map<NodeId, BatchParts> incoming_parts_;
   Backlogs backlogs_;
   Calls calls_;
   SnapshotSender snapshot_sender_;

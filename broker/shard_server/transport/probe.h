@@ -1,8 +1,10 @@
 // Counts the events between the shard servers of different nodes. The metrics are described in
 // docs/operations/metrics.md.
 //
-// Thread: the peer thread.
+// Thread: any peer thread. A mutex lets one write at a time.
 #pragma once
+
+#include <mutex>
 
 #include "base/telemetry/metrics.h"
 
@@ -12,11 +14,17 @@ class Probe {
  public:
   explicit Probe(MetricSheet& sheet);
 
-  void peer_batch_received() { peer_batches_->increment(); }
-  void was_unreadable() { unreadable_->increment(); }
-  void refused_from_edge() { refused_from_edges_->increment(); }
+  void peer_batch_received() { count(*peer_batches_); }
+  void was_unreadable() { count(*unreadable_); }
+  void refused_from_edge() { count(*refused_from_edges_); }
 
  private:
+  void count(Metric& metric) {
+    const std::lock_guard lock(mutex_);
+    metric.increment();
+  }
+
+  std::mutex mutex_;
   Metric* peer_batches_;
   Metric* unreadable_;
   Metric* refused_from_edges_;

@@ -49,7 +49,8 @@ struct Sent {
   Outcome outcome = Outcome::kLost;
 };
 
-// The peer thread calls these methods. It serves all peers, so each method only posts to a mailbox
+// The peer threads call these methods, several at once. One thread reports all that happens on the
+// streams to and from an address. It serves other peers too, so each method only posts to a mailbox
 // and returns.
 class Receiver {
  public:

@@ -47,6 +47,7 @@ struct Settings {
   std::string listen = "127.0.0.1:0";
   // Without TLS, all nodes must be on loopback (development mode).
   std::optional<Tls> tls;
+  std::size_t threads = 1;  // The other nodes are divided among this many threads.
 
   // Limit on the unsent and unconfirmed bytes of one stream to one peer. A larger send is accepted
   // only when the queue is empty.

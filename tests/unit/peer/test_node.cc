@@ -1,8 +1,10 @@
 #include "tests/unit/peer/test_node.h"
 
 #include <gtest/gtest.h>
+#include <pthread.h>
 
 #include <algorithm>
+#include <array>
 #include <atomic>
 #include <chrono>
 
@@ -32,6 +34,7 @@ Settings settings_of(std::uint64_t number) {
                    .process = id(++processes),
                    .features = {1, 1},
                    .address = "localhost:0"};
+  settings.threads = number % 2 == 0 ? 3 : 1;
   settings.redial_first = std::chrono::milliseconds(20);
   settings.redial_longest = std::chrono::milliseconds(100);
   return settings;
@@ -147,16 +150,30 @@ std::vector<Id> TestNode::processes(NodeId peer) {
 }
 
 std::int64_t TestNode::metric(std::string_view name, std::string_view label_value) const {
-  const auto& rows = metrics_.rows();
-  const auto row = std::ranges::find_if(rows, [&](const MetricSheet::Row& one) {
-    return one.name.name == name && one.name.label_value == label_value;
-  });
-  CHECK(row != rows.end());
-  return row->metric.read();
+  std::optional<std::int64_t> sum;
+  for (const MetricSheet::Row& row : metrics_.rows()) {
+    if (row.name.name == name && row.name.label_value == label_value) {
+      sum = sum.value_or(0) + row.metric.read();
+    }
+  }
+  CHECK(sum.has_value());
+  return *sum;
+}
+
+std::set<std::string> TestNode::threads_of(NodeId peer) {
+  const std::lock_guard lock(mutex_);
+  return threads_[peer];
+}
+
+void TestNode::note_thread(NodeId peer) {
+  std::array<char, 16> name{};
+  ::pthread_getname_np(::pthread_self(), name.data(), name.size());
+  threads_[peer].emplace(name.data());
 }
 
 bool TestNode::receive(Received& received) {
   const std::lock_guard lock(mutex_);
+  note_thread(received.from);
   if (takes_nothing_) {
     return false;
   }
@@ -179,12 +196,14 @@ void TestNode::sent(const std::vector<Sent>& outcomes) {
 void TestNode::peer_up(const Identity& peer, std::uint32_t /*level*/) {
   const std::lock_guard lock(mutex_);
   EXPECT_TRUE(up_.insert(peer.node).second);
+  note_thread(peer.node);
   came_up_.emplace_back(peer.node, peer.process);
   changed_.notify_all();
 }
 
 void TestNode::peer_down(const Identity& peer) {
   const std::lock_guard lock(mutex_);
+  note_thread(peer.node);
   EXPECT_EQ(up_.erase(peer.node), 1U);
   changed_.notify_all();
 }

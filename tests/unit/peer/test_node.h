@@ -23,7 +23,8 @@ struct Message {
   friend bool operator==(const Message&, const Message&) = default;
 };
 
-// Returns the settings of node `number` of cluster 1. Every call draws another process id.
+// Returns the settings of node `number` of cluster 1. Every call draws another process id. Nodes
+// with an even number have three threads and the others one, so that each test has both kinds.
 [[nodiscard]] Settings settings_of(std::uint64_t number);
 
 class TestNode final : Receiver, Clock, Random, LogSink {
@@ -62,6 +63,8 @@ class TestNode final : Receiver, Clock, Random, LogSink {
   [[nodiscard]] std::int64_t metric(std::string_view name, std::string_view label_value = {}) const;
   // Returns the process ids under which a peer has come up, in order.
   [[nodiscard]] std::vector<Id> processes(NodeId peer);
+  // Returns the names of the threads that have reported on the streams to and from a peer.
+  [[nodiscard]] std::set<std::string> threads_of(NodeId peer);
 
  private:
   bool receive(Received& received) override;
@@ -76,6 +79,7 @@ class TestNode final : Receiver, Clock, Random, LogSink {
   [[nodiscard]] LogLevel level() const override { return LogLevel::kInfo; }
 
   void wait_until(const char* what, const std::function<bool()>& condition);
+  void note_thread(NodeId peer);
 
   const NodeId id_;
   const Id disk_;
@@ -85,6 +89,7 @@ class TestNode final : Receiver, Clock, Random, LogSink {
   bool takes_nothing_ = false;
   std::uint64_t last_token_ = 0;
   std::set<NodeId> up_;
+  std::map<NodeId, std::set<std::string>> threads_;
   std::vector<std::pair<NodeId, Id>> came_up_;
   std::set<std::pair<std::string, std::optional<Refusal>>> failed_dials_;
   std::vector<Message> messages_;

@@ -37,6 +37,7 @@ peer::Settings settings_of(std::uint8_t number) {
                    .disk = {std::byte{number}},
                    .process = {std::byte{number}},
                    .address = "localhost:0"};
+  settings.threads = 2;
   settings.redial_first = std::chrono::milliseconds(20);
   settings.redial_longest = std::chrono::milliseconds(100);
   return settings;
@@ -77,6 +78,11 @@ class Node final : PeerEventReceiver, Clock, Random, LogSink {
   [[nodiscard]] const std::string& address() const { return peers_->address(); }
   void connect(const Node& other) {
     peers_->connect({.self = id_, .all = {{other.address(), other.id(), std::nullopt}}});
+  }
+  void connect(const Node& first, const Node& second) {
+    peers_->connect({.self = id_,
+                     .all = {{first.address(), first.id(), std::nullopt},
+                             {second.address(), second.id(), std::nullopt}}});
   }
   [[nodiscard]] PeerTransport& post() { return transport_; }
   void stop_reading() { has_room_ = false; }
@@ -188,6 +194,34 @@ TEST_F(PeerTransportTest, brings_peer_batches_in_order_however_long_they_are) {
     EXPECT_EQ(heard.node, one_.id());
     ASSERT_EQ(heard.peer_batch.number, size);
     EXPECT_EQ(heard.peer_batch.batches.at(0).batch.messages, message(size));
+  }
+}
+
+TEST_F(PeerTransportTest, joins_the_long_peer_batches_of_two_nodes_on_two_threads) {
+  constexpr std::uint64_t kEach = 4;
+  Node third(3);
+  one_.connect(other_, third);
+  third.connect(one_);
+  one_.wait_for<Met>();
+  third.wait_for_way_to(one_);
+  const auto text_of = [](NodeId node) { return message(1'500'000 + node.value()); };
+  for (std::uint64_t number = 1; number <= kEach; ++number) {
+    for (Node* sender : {&other_, &third}) {
+      records::PeerBatch peer_batch{.number = number};
+      peer_batch.batches.push_back(
+          {ShardId(3), {{}, records::LaneSequence(1), text_of(sender->id())}});
+      shard_server::ToPeers said;
+      said.peer_batches.push_back({one_.id(), std::move(peer_batch)});
+      sender->post().send(std::move(said));
+    }
+  }
+  std::map<NodeId, std::uint64_t> last;
+  while (last[other_.id()] < kEach || last[third.id()] < kEach) {
+    const auto heard = one_.wait_for<BatchFrom>();
+    if (heard.peer_batch.number != 99) {  // wait_for_way_to sends that number.
+      ASSERT_EQ(heard.peer_batch.number, ++last[heard.node]);
+      EXPECT_TRUE(heard.peer_batch.batches.at(0).batch.messages == text_of(heard.node));
+    }
   }
 }
 
