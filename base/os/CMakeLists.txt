@@ -4,10 +4,10 @@ add_custom_target(os_revision BYPRODUCTS "${revision_file}"
           -P "${CMAKE_CURRENT_SOURCE_DIR}/revision.cmake")
 
 add_room(os
-  SOURCES cgroup.cc clocks.cc early_signals.cc file.cc open_files.cc text_decode.cc user_file.cc
-          version.cc
-  HEADERS cgroup.h clocks.h early_signals.h exit_code.h file.h open_files.h text_decode.h
-          user_file.h version.h
+  SOURCES cgroup.cc clocks.cc early_signals.cc file.cc open_files.cc processors.cc text_decode.cc
+          user_file.cc version.cc
+  HEADERS cgroup.h clocks.h early_signals.h exit_code.h file.h open_files.h processors.h
+          text_decode.h user_file.h version.h
   MAY_USE base
   PACKAGES fmt::fmt)
 

@@ -1,13 +1,12 @@
 #include "base/os/cgroup.h"
 
-#include <sched.h>
-
 #include <algorithm>
 #include <charconv>
 #include <string_view>
 #include <vector>
 
 #include "base/encoding/split.h"
+#include "base/os/processors.h"
 #include "base/os/user_file.h"
 
 namespace godwit::os {
@@ -131,9 +130,8 @@ CgroupLimits own_cgroup_limits() {
     Result<std::string> text = read_file(path, kMountTableBytesMax);
     return text ? *std::move(text) : std::string();
   });
-  cpu_set_t allowed{};
-  if (limits.cpu_millicores && ::sched_getaffinity(0, sizeof(allowed), &allowed) == 0) {
-    tighten(limits.cpu_millicores, static_cast<std::uint64_t>(CPU_COUNT(&allowed)) * 1'000);
+  if (const std::uint64_t allowed = allowed_processors(); limits.cpu_millicores && allowed > 0) {
+    tighten(limits.cpu_millicores, allowed * 1'000);
   }
   return limits;
 }

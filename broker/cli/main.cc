@@ -1,6 +1,7 @@
 #include <unistd.h>
 
 #include "base/os/open_files.h"
+#include "base/os/processors.h"
 #include "broker/cli/command_line.h"
 
 #ifdef GODWIT_MUTANTS
@@ -33,6 +34,7 @@ int main(int argc, char** argv) {
   godwit::cli::Command command = godwit::cli::parse_command_line(argc, argv, environment);
   if (auto* sources = command.sources()) {
     sources->cgroup = godwit::os::own_cgroup_limits();
+    sources->processors = godwit::os::allowed_processors();
   }
   return command.run();
 }

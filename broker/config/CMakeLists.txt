@@ -7,7 +7,8 @@ add_room(config
           options/rows_listeners.cc options/rows_storage.cc options/table.cc
           print/reference.cc print/report.cc print/sample.cc print/show.cc
           sources/apply.cc sources/environment.cc sources/mosquitto_hint.cc sources/profile.cc
-          sources/sizing.cc sources/toml.cc sources/toml_cause.cc sources/value.cc
+          sources/sizing.cc sources/threads.cc sources/toml.cc sources/toml_cause.cc
+          sources/value.cc
   HEADERS address.h changes.h cluster_plan.h config.h listener_kind.h load.h origins.h
           checks/check.h checks/check_cluster.h
           files/access_load.h files/hash_renewal.h files/loaded.h files/still_in_force.h
@@ -15,7 +16,7 @@ add_room(config
           options/field.h options/first_user.h options/rows.h options/table.h
           print/reference.h print/report.h print/sample.h print/show.h
           sources/environment.h sources/mosquitto_hint.h sources/profile.h sources/setting.h
-          sources/sizing.h sources/toml_cause.h sources/value.h
+          sources/sizing.h sources/threads.h sources/toml_cause.h sources/value.h
   MAY_USE base os mqtt access session routing crypto records front gateway net admin membership shard_server
           peer rocksdb
   PACKAGES fmt::fmt nlohmann_json::nlohmann_json tomlplusplus::tomlplusplus)

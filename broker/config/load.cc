@@ -9,6 +9,7 @@
 #include "broker/config/sources/mosquitto_hint.h"
 #include "broker/config/sources/profile.h"
 #include "broker/config/sources/sizing.h"
+#include "broker/config/sources/threads.h"
 #include "broker/config/sources/value.h"
 
 namespace godwit::config {
@@ -116,8 +117,10 @@ Result<LoadedConfig, Problems> load_config_with_origins(const ConfigSources& sou
     apply_default_bind(config, loaded.origins);
   }
   config.cgroup = sources.cgroup;
+  config.processors = sources.processors;
   fit_to_cgroup(config, loaded.origins);
   make_room_for_largest_packet(config, loaded.origins);
+  choose_threads(config, loaded.origins);
   if (problems.empty()) {
     check_combinations(config, loaded.origins, problems);
   }

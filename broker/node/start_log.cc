@@ -11,6 +11,7 @@
 #include "broker/config/address.h"
 #include "broker/config/listener_kind.h"
 #include "broker/config/sources/profile.h"
+#include "broker/config/sources/threads.h"
 #include "broker/node/listeners.h"
 
 namespace godwit::node {
@@ -90,6 +91,20 @@ void log_resources(const Log& log, const config::Config& config) {
             {"authentication_threads", std::to_string(config.access.authentication_threads)}});
 }
 
+void log_threads(const Log& log, const config::Config& config) {
+  const int peer_threads = config.cluster.members.empty() ? 0 : config.cluster.peer_threads;
+  log.info("threads", {{"processors", std::to_string(config.processors)},
+                       {"io_threads", std::to_string(config.io_threads)},
+                       {"io_reason", config.thread_reasons.io},
+                       {"shard_threads", std::to_string(config.shard_threads)},
+                       {"shard_reason", config.thread_reasons.shard},
+                       {"peer_threads", std::to_string(peer_threads)},
+                       {"peer_reason", config.thread_reasons.peer}});
+  for (const std::string& warning : config::thread_warnings(config)) {
+    log.warn("too_many_threads", {{"detail", warning}});
+  }
+}
+
 void log_cluster(const Log& log, const config::Config& config) {
   if (config.cluster.members.empty()) {
     return;
@@ -139,6 +154,7 @@ void log_start(const Log& log, const config::Config& config, const config::Acces
                                    "operator unless http.tokens_file is set; not for production"}});
   }
   log_resources(log, config);
+  log_threads(log, config);
   log_durability(log, config);
   log_cluster(log, config);
   log_access(log, config, access);

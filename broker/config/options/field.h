@@ -41,6 +41,8 @@ template <>
 inline constexpr std::string_view kChoices<Durability>[] = {"quorum-fsync", "memory"};
 template <>
 inline constexpr std::string_view kChoices<NodeRole>[] = {"storage", "edge"};
+template <>
+inline constexpr std::string_view kChoices<DefaultThreads>[] = {"few", "auto"};
 
 template <class Field>
 OptionValue to_value(const Field& field) {

@@ -13,9 +13,10 @@ constexpr std::array kGeneralRows = {
         .type = OptionType::kInteger,
         .min = 1,
         .max = 64,
+        .takes_auto = true,
         .flag = "--io-threads",
-        .help = "Threads that serve client connections. One is the most economical; more help when "
-                "it is busy all the time.",
+        .help = "Threads that serve client connections, or `auto`. One is the most economical; "
+                "more help when it is busy all the time.",
         .field = OPTION_FIELD(config.io_threads),
     },
     Option{
@@ -23,10 +24,30 @@ constexpr std::array kGeneralRows = {
         .type = OptionType::kInteger,
         .min = 1,
         .max = 64,
+        .takes_auto = true,
         .flag = "--shard-threads",
-        .help = "Threads that run the shards, which hold persistent sessions, their queues and "
-                "retained messages. With 1, the first I/O thread runs them.",
+        .help = "Threads that run the shards, or `auto`. The shards hold persistent sessions, "
+                "their queues and retained messages. With 1, the first I/O thread runs them.",
         .field = OPTION_FIELD(config.shard_threads),
+    },
+    Option{
+        .name = "default_threads",
+        .type = OptionType::kChoice,
+        .choices = "few auto",
+        .help = "What `io_threads` and `shard_threads` are if they are not set. `few`: 1, but up "
+                "to 4 I/O threads under a CPU quota. `auto`: they follow the processors, see "
+                "`limits.md`. The chart and the service of systemd set it to `auto`.",
+        .field = OPTION_FIELD(config.default_threads),
+    },
+    Option{
+        .name = "auto_millicores_max",
+        .type = OptionType::kInteger,
+        .min = 0,
+        .max = 10'000'000,
+        .help =
+            "The most that `auto` counts on, in thousandths of a processor; 0: all that the "
+            "process may use. The chart sets it to the CPU request of a pod without a CPU limit.",
+        .field = OPTION_FIELD(config.auto_millicores_max),
     },
     Option{
         .name = "connection_placement",
@@ -35,7 +56,9 @@ constexpr std::array kGeneralRows = {
         .help = "Which I/O thread gets a new connection. `gather`: the first one, where clients "
                 "reach each other at the least cost, while there are fewer than "
                 "`gather_connections_max` connections and it was busy for less than 70 % of the "
-                "last second; otherwise as `spread`: the one with the fewest.",
+                "last second; otherwise as `spread`: the one with the fewest. With several shard "
+                "threads and three or more I/O threads, the first one gets no connection, and "
+                "`gather` fills the second.",
         .field = OPTION_FIELD(config.connection_placement),
     },
     Option{

@@ -55,6 +55,8 @@ once the secrets are filled in.
 
 Under the limits of a cgroup, as in a container, budgets and threads that are not set
 [follow these limits](limits.md#in-a-container) instead of their defaults. Their origin is `cgroup`.
+`io_threads` and `shard_threads` also take [`"auto"`](limits.md#automatic-threads). `godwit config show`
+prints the chosen number, with `(auto)` behind its origin, or with `"auto": true` in JSON.
 
 On the command line `--set` takes any option, as often as needed; some have a flag of their own,
 named below. In the environment an option is `GODWIT_` and its name in upper case, with two

@@ -10,6 +10,7 @@
 #include "base/encoding/plain_text.h"
 #include "broker/config/options/table.h"
 #include "broker/config/sources/profile.h"
+#include "broker/config/sources/threads.h"
 
 namespace godwit::config {
 namespace {
@@ -20,6 +21,7 @@ struct Row {
   std::size_t instance;
   OptionValue value;
   std::string_view origin;
+  bool is_auto;
 
   [[nodiscard]] bool changed() const { return origin != kDefaultOrigin; }
   [[nodiscard]] bool masked() const {
@@ -47,9 +49,9 @@ Table table_of(const LoadedConfig& loaded, const Section& section, std::size_t i
   Table table{&section, {}};
   for (const Option& option : options()) {
     if (&section_of(option) == &section) {
-      table.rows.push_back({&option, instance,
-                            shown_value(option, option.field.read(loaded.config, instance)),
-                            loaded.origins.of(option.name, instance)});
+      table.rows.push_back(
+          {&option, instance, shown_value(option, option.field.read(loaded.config, instance)),
+           loaded.origins.of(option.name, instance), is_auto(loaded.config, option.name)});
     }
   }
   if (shown == Shown::kChanged) {
@@ -88,8 +90,8 @@ std::string line_of(const Row& row) {
   if (row.masked()) {
     return fmt::format("# {} = \"***\"  # {}", key_of(*row.option), row.origin);
   }
-  return fmt::format("{} = {}  # {}", key_of(*row.option), value_text(*row.option, row.value),
-                     row.origin);
+  return fmt::format("{} = {}  # {}{}", key_of(*row.option), value_text(*row.option, row.value),
+                     row.origin, row.is_auto ? " (auto)" : "");
 }
 
 // Replaces control characters: a line end in a file name would end the TOML comment.
@@ -114,6 +116,9 @@ nlohmann::ordered_json json_of(const Row& row, bool repeatable) {
     std::visit([&](const auto& value) { entry["value"] = value; }, row.value);
   }
   entry["origin"] = row.origin;
+  if (row.is_auto) {
+    entry["auto"] = true;
+  }
   return entry;
 }
 

@@ -50,9 +50,7 @@ class Sizer {
     if (memory.has_value()) {
       fit_memory(*memory);
     }
-    // The I/O threads divide these limits, so more threads would change what a given value means.
-    if (!is_given("limits.memory_budget_bytes") && !is_given("limits.retained_bytes_max") &&
-        !is_given("limits.retained_messages_max") && !is_given("limits.handshakes_max")) {
+    if (!given_divided_limit(origins_)) {
       choose("io_threads", threads_for(config_.limits.memory_budget_bytes));
     }
   }
@@ -74,7 +72,7 @@ class Sizer {
     // Retained messages count in the budget, and must not fill it.
     const LimitsConfig& limits = config_.limits;
     const std::uint64_t retained =
-        is_given("limits.retained_bytes_max") ? limits.retained.bytes_max : 0;
+        is_given(origins_, "limits.retained_bytes_max") ? limits.retained.bytes_max : 0;
     lower("limits.memory_budget_bytes", budget_beside_retained(share, retained));
     const std::uint64_t half = std::max<std::uint64_t>(share, limits.memory_budget_bytes) / 2;
     lower("limits.retained_bytes_max", half);
@@ -88,10 +86,6 @@ class Sizer {
     }
   }
 
-  [[nodiscard]] bool is_given(std::string_view name) const {
-    return origins_.of(name) != kDefaultOrigin && origins_.of(name) != kCgroupOrigin;
-  }
-
   void lower(std::string_view name, std::uint64_t wanted) {
     const auto usual = std::get<std::int64_t>(default_value(*find_option(name)));
     choose(name, std::min(wanted, static_cast<std::uint64_t>(usual)));
@@ -101,7 +95,7 @@ class Sizer {
     const Option& option = *find_option(name);
     const std::uint64_t unit = option.type == OptionType::kBytes ? mebibytes(1) : 1;
     const OptionValue value = std::max(static_cast<std::int64_t>(wanted / unit * unit), option.min);
-    if (!is_given(name) && value != default_value(option)) {
+    if (!is_given(origins_, name) && value != default_value(option)) {
       option.field.write(config_, 0, value);
       origins_.note(name, 0, kCgroupOrigin);
     }
@@ -114,6 +108,20 @@ class Sizer {
 }  // namespace
 
 void fit_to_cgroup(Config& config, Origins& origins) { Sizer(config, origins).fit(); }
+
+bool is_given(const Origins& origins, std::string_view name) {
+  return origins.of(name) != kDefaultOrigin && origins.of(name) != kCgroupOrigin;
+}
+
+std::optional<std::string_view> given_divided_limit(const Origins& origins) {
+  for (const std::string_view name : {"limits.memory_budget_bytes", "limits.retained_bytes_max",
+                                      "limits.retained_messages_max", "limits.handshakes_max"}) {
+    if (is_given(origins, name)) {
+      return name;
+    }
+  }
+  return std::nullopt;
+}
 
 std::optional<std::string> memory_warning(const Config& config) {
   const std::uint64_t limit = config.cgroup.memory_bytes.value_or(UINT64_MAX);

@@ -20,6 +20,13 @@ inline constexpr std::string_view kCgroupOrigin = "cgroup";
 // Chooses the options that no source has set. Those that leave their default get kCgroupOrigin.
 void fit_to_cgroup(Config& config, Origins& origins);
 
+// Returns whether a source has set the option.
+[[nodiscard]] bool is_given(const Origins& origins, std::string_view name);
+
+// Returns the name of a limit that a source has set and that the I/O threads divide. More threads
+// would change what its value means.
+[[nodiscard]] std::optional<std::string_view> given_divided_limit(const Origins& origins);
+
 // Returns a warning if the node may need more memory than its cgroup allows.
 [[nodiscard]] std::optional<std::string> memory_warning(const Config& config);
 

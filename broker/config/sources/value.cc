@@ -71,6 +71,10 @@ Result<OptionValue> to_boolean(const RawValue& value) {
 }
 
 Result<OptionValue> to_number(const Option& option, const RawValue& value) {
+  if (option.takes_auto && raw_text(value) != nullptr &&
+      in_lower_case(*raw_text(value)) == "auto") {
+    return kAutoNumber;
+  }
   std::optional<std::int64_t> number;
   if (const auto* typed = std::get_if<std::int64_t>(&value)) {
     number = *typed;
@@ -86,6 +90,9 @@ Result<OptionValue> to_number(const Option& option, const RawValue& value) {
     if (option.type != OptionType::kBytes && parse_integer(*text).has_value()) {
       return fail(Error{"must be a whole number without quotes"});
     }
+  }
+  if (!number.has_value() && option.takes_auto) {
+    return fail(Error{"must be a whole number or \"auto\""});
   }
   if (!number.has_value()) {
     return fail(Error{option.type == OptionType::kBytes

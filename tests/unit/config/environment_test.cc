@@ -135,7 +135,7 @@ TEST(Environment, tells_all_mistakes) {
       ElementsAre(HasSubstr("did you mean GODWIT_LISTENER__TLS__1__BIND?"),
                   "GODWIT_LISTENER__TCP__64__BIND: listener.tcp stands at most 64 times",
                   HasSubstr("GODWIT_LISTENER__TCP__-1__BIND: listener.tcp stands at most 64"),
-                  "GODWIT_IO_THREADS: io_threads must be a whole number, not \"x\"",
+                  "GODWIT_IO_THREADS: io_threads must be a whole number or \"auto\", not \"x\"",
                   "GODWIT_DRAIN_SECONDS: drain_seconds must be a whole number, not \"\"",
                   "warning: GODWIT_IO_THREAD: unknown variable; did you mean GODWIT_IO_THREADS?",
                   HasSubstr("did you mean GODWIT_LIMITS__QUEUE_MESSAGES_MAX?"),
