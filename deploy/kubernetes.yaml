@@ -106,7 +106,7 @@ metadata:
     app.kubernetes.io/name: godwit
     app.kubernetes.io/part-of: godwit
   annotations:
-    checksum/pod: 85ee5fb20d38ff66237ab87562e6370ac7cf8dd984d68eb0a53bdb4530d14c6c
+    checksum/pod: 6b99dc146ab41376cebd558443b2516f8357a0c1f6b76f710732c898f05765ed
 spec:
   replicas: 3
   serviceName: "godwit-nodes"
@@ -177,6 +177,8 @@ spec:
             - {name: GODWIT_CONFIG, value: /config/godwit.toml}
             - {name: GODWIT_STORAGE__DIRECTORY, value: /data/node}
             - {name: GODWIT_HTTP__BIND, value: "*:9883"}
+            - {name: GODWIT_AUTO_MILLICORES_MAX, value: "500"}
+            - {name: GODWIT_DEFAULT_THREADS, value: "auto"}
             - {name: GODWIT_LISTENER__TCP__BIND, value: "*:1883"}
             - {name: GODWIT_ACCESS__PASSWORD_FILE, value: /users/passwords}
             - name: GODWIT_CLUSTER__SELF

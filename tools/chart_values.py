@@ -40,7 +40,7 @@ SHAPES: dict[str, Schema] = {
 # `helm upgrade --reuse-values` takes the defaults of the installed chart. So the templates have to do
 # without each value or group that a released chart lacks.
 LATER_VALUES = {"edge", "rolloutGuard", "service.loadBalancerIP", "admin.jobTokenSecret", "cluster.threeCopies",
-                "cluster.zoneLabel"}
+                "cluster.zoneLabel", "autoThreads"}
 VALUE_TYPES: dict[type, Schema] = {
     bool: {"type": "boolean"}, int: INTEGER, str: STRING, dict: {"type": "object"},
     list: {"type": "array", "items": {"type": "object"}},
@@ -95,6 +95,8 @@ def options_schema() -> Schema:
             section = group_at(top, heading[1].split("."))
         elif row := re.match(r"\| `(\w+)`[^|]*\| (\w+)", line):
             section["properties"][row[1]] = OPTION_TYPES.get(row[2], STRING)
+    for name in ("io_threads", "shard_threads"):
+        top["properties"][name] = {"type": ["integer", "string"], "pattern": "^auto$"}
     # The chart has one listener of each kind, so only these two sections may repeat.
     tls = group_at(top, ["tls"])["properties"]
     tls["certificate"] = {"type": "array", "items": tls["certificate"]}

@@ -288,6 +288,10 @@ resources:
   requests: {cpu: 500m, memory: 1Gi}
   limits: {memory: 1Gi}
 
+# Lets the threads that `config` does not set follow the CPU limit, or else the CPU request. Turn it
+# off for an image of version 0.1 whose tag does not begin with that version.
+autoThreads: true
+
 probes:
   # The times of the startup probe, which has to outlast the reading of a large store.
   # @schema probe

@@ -88,6 +88,23 @@ class Rendering(unittest.TestCase):
         self.assertEqual([four, five], [three, three])
         self.assertNotEqual(changed, three)
 
+    def test_threads_follow_the_cpu_limit_or_else_the_request_and_own_settings_win(self):
+        for values, expected in {
+            "config: {io_threads: auto, shard_threads: 2}": ["500", "auto"],
+            "resources: {requests: {cpu: 6.5}}": ["6500", "auto"],
+            "resources: {requests: {cpu: '0'}}": ["1", "auto"],
+            "resources: {limits: {cpu: 8}}": ["auto"],
+            "autoThreads: false": [],
+            "autoThreads: null": ["500", "auto"],
+            "image: {tag: 0.1.0}": [],
+            "resources: null": ["1000", "auto"],
+            "config: {default_threads: few, auto_millicores_max: 0}": [],
+            "extraEnv: [{name: GODWIT_DEFAULT_THREADS, value: few}]": ["500", "few"],
+        }.items():
+            variables = helm.render(values).set["spec"]["template"]["spec"]["containers"][0]["env"]
+            found = [one["value"] for one in variables if re.search("THREADS|MILLICORES", one["name"])]
+            self.assertEqual(found, expected, values)
+
     def test_options_keep_their_types_and_characters(self):
         config = {"sys_interval_seconds": 0, "access": {"allow_anonymous": False},
                   "limits": {"queue_bytes_max": "1 GiB", "retained_bytes_max": 2**40},

@@ -44,7 +44,8 @@ def package_of_first_release():
     (root / "usr/bin/godwit").write_bytes(first_release())
     (root / "DEBIAN/md5sums").unlink()
     output_of("sed", "-i", "s/^Version: .*/Version: 0.1.0/", root / "DEBIAN/control")
-    output_of("sed", "-i", "s/^Type=notify/Type=exec/; /^WatchdogSec/d", *root.rglob("godwit.service"))
+    output_of("sed", "-i", "s/^Type=notify/Type=exec/; /^WatchdogSec/d; /^Environment=GODWIT_/d",
+              *root.rglob("godwit.service"))
     old = root.with_name("godwit_0.1.0.deb")
     output_of("dpkg-deb", "-Znone", "--build", root, old)
     return old

@@ -11,7 +11,7 @@ from source_tree import TOP
 
 CHART = TOP / "deploy" / "helm"
 REPOSITORY = "localhost/godwit"
-CURRENT, PREVIOUS = "current", "previous"  # These are the tags of the two images.
+CURRENT, PREVIOUS = "current", "0.1.0"  # These are the tags of the two images.
 # All machines share the processors of one, so the pods ask for little.
 VALUES = {"image.repository": REPOSITORY, "image.tag": CURRENT, "resources.requests.cpu": "100m"}
 

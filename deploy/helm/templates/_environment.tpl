@@ -9,10 +9,38 @@ pod.
 - {name: GODWIT_CONFIG, value: /config/godwit.toml}
 - {name: GODWIT_STORAGE__DIRECTORY, value: /data/node}
 - {name: GODWIT_HTTP__BIND, value: "*:9883"}
+{{- $knowsAuto := not (regexMatch `^v?0\.[12]\b` .Values.image.tag) }}
+{{- if and $knowsAuto (ne (toString .Values.autoThreads) "false") }}
+{{- include "godwit.threadEnvironment" . }}
+{{- end }}
 {{- include "godwit.listenerEnvironment" . }}
 {{- include "godwit.accessEnvironment" . }}
 {{- if include "godwit.isCluster" . }}
 {{- include "godwit.clusterEnvironment" . }}
+{{- end }}
+{{- end -}}
+
+{{/*
+Threads follow the CPU limit, or else the request: a pod without a limit sees the whole machine.
+Version 0.2 ignores these variables, but would refuse the options in its file.
+*/}}
+{{- define "godwit.threadEnvironment" -}}
+{{- $options := dict "default_threads" "auto" }}
+{{- $resources := .Values.resources | default dict }}
+{{- if not ($resources.limits).cpu }}
+  {{- $request := ($resources.requests).cpu | default 1 | toString }}
+  {{- $millicores := mulf (trimSuffix "m" $request) (hasSuffix "m" $request | ternary 1 1000) }}
+  {{- $_ := set $options "auto_millicores_max" (max 1 $millicores) }}
+{{- end }}
+{{- range .Values.extraEnv }}
+  {{- if hasPrefix "GODWIT_" .name }}
+    {{- $_ := unset $options (trimPrefix "GODWIT_" .name | lower) }}
+  {{- end }}
+{{- end }}
+{{- range $option, $value := $options }}
+{{- if not (hasKey ($.Values.config | default dict) $option) }}
+- {name: GODWIT_{{ upper $option }}, value: {{ quote $value }}}
+{{- end }}
 {{- end }}
 {{- end -}}
 
