@@ -9,7 +9,7 @@ add_room(admin
           api/routes/node_routes.cc api/routes/publishing.cc api/routes/retained_routes.cc
           api/routes/session_change.cc api/routes/trace_routes.cc api/routes/user_end.cc
           metrics/metric_sums.cc metrics/metrics_text.cc metrics/process_metrics.cc
-          metrics/sys_topics.cc
+          metrics/sys_topics.cc metrics/thread_times.cc
   HEADERS cluster_page.h control.h handlers.h json.h operations.h readiness.h tokens.h workers.h
           agent/agent.h agent/host.h agent/json_values.h agent/node_status.h agent/problem.h
           agent/questions.h agent/scans.h agent/stored_access.h agent/trace_logs.h agent/visits.h
@@ -18,7 +18,7 @@ add_room(admin
           api/routes/explanation.h api/routes/lookup.h api/routes/publishing.h
           api/routes/session_change.h api/routes/user_end.h
           metrics/metric_sums.h metrics/metrics_text.h metrics/process_metrics.h
-          metrics/sys_topics.h
+          metrics/sys_topics.h metrics/thread_times.h
           page/page.h
   MAY_USE base mqtt access session records shard front http
   PACKAGES fmt::fmt prometheus-cpp::core

@@ -48,7 +48,7 @@ Response metrics(const Operations& operations, const Request& request) {
   return {200,
           is_open_metrics ? "application/openmetrics-text; version=1.0.0; charset=utf-8"
                           : "text/plain; version=0.0.4; charset=utf-8",
-          metrics_text(sheets, read_process_metrics(), operations.version(),
+          metrics_text(sheets, read_process_metrics(operations.cpu_grant()), operations.version(),
                        is_open_metrics ? MetricsFormat::kOpenMetrics : MetricsFormat::kPrometheus)};
 }
 

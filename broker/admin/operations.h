@@ -117,6 +117,11 @@ struct LevelRaised {
   std::string message;
 };
 
+struct CpuGrant {
+  std::uint64_t millicores = 0;  // The quota, or else the cores on which the process may run.
+  std::uint64_t throttled_microseconds = 0;
+};
+
 class Operations {
  public:
   virtual ~Operations() = default;
@@ -125,6 +130,7 @@ class Operations {
   [[nodiscard]] virtual Readiness readiness() const = 0;
   [[nodiscard]] virtual Version version() const = 0;
   [[nodiscard]] virtual ClusterFacts cluster() const = 0;
+  [[nodiscard]] virtual CpuGrant cpu_grant() const = 0;
   // Returns all metric sheets of the process. They live as long as this port.
   [[nodiscard]] virtual const std::vector<const MetricSheet*>& sheets() const = 0;
 };

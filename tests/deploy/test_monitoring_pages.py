@@ -31,7 +31,8 @@ class Pages(unittest.TestCase):
                 for label, values in re.findall(r'(\w+)[=!~]+"(.*?)"', matchers):
                     named.update(f"{name} {label}={value}" for value in values.split("|"))
             self.assertTrue(named, path.name)
-            self.assertEqual(named - known, set(), path.name)
+            # The list has `*` for a label whose values depend on the node, such as the names of its threads.
+            self.assertEqual({one for one in named - known if one.split("=")[0] + "=*" not in known}, set(), path.name)
 
     def test_every_option_exists(self):
         known = {re.match(r"[\w.]*", line)[0] for line in interface("options.txt")}

@@ -53,6 +53,17 @@ std::int64_t drops_in(std::span<const MetricSheet* const> sheets, std::string_vi
   return sum;
 }
 
+LoadFacts load_facts_of(const Host& host, const ProcessMetrics& process) {
+  const Duration uptime = host.now() - host.shape().started;
+  return {.uptime_microseconds = static_cast<std::uint64_t>(uptime / std::chrono::microseconds(1)),
+          .granted_millicores = process.grant.millicores,
+          .throttled_microseconds = process.grant.throttled_microseconds,
+          .cpu_microseconds = static_cast<std::uint64_t>(process.cpu_seconds * 1e6),
+          // The sheet holds nanoseconds.
+          .synced_microseconds = host.metric("godwit_commit_synced_seconds_total") / 1'000,
+          .threads = process.threads};
+}
+
 }  // namespace
 
 void NodeStatus::look() {
@@ -97,6 +108,7 @@ std::vector<AlarmFacts> NodeStatus::alarms() const {
 }
 
 NodeFacts NodeStatus::facts() const {
+  const ProcessMetrics process = read_process_metrics(host_.operations().cpu_grant());
   return {.version = host_.operations().version().version,
           .ready = host_.operations().readiness() == Readiness::kReady,
           .uptime_seconds = session::whole_seconds(host_.now() - host_.shape().started),
@@ -110,11 +122,12 @@ NodeFacts NodeStatus::facts() const {
           .dropped = host_.metric("godwit_messages_dropped_total"),
           .refused = host_.metric("godwit_publish_refused_total"),
           .shards_led = host_.metric("godwit_shards_led"),
-          .memory_bytes = read_process_metrics().resident_memory_bytes,
+          .memory_bytes = process.resident_memory_bytes,
           .alarms = alarms(),
           .stage_bounds_microseconds = {Histogram::kBoundsMicroseconds.begin(),
                                         Histogram::kBoundsMicroseconds.end()},
-          .stages = stages_in(host_.operations().sheets())};
+          .stages = stages_in(host_.operations().sheets()),
+          .load = load_facts_of(host_, process)};
 }
 
 }  // namespace godwit::admin

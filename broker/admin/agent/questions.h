@@ -11,6 +11,7 @@
 
 #include "broker/admin/agent/host.h"
 #include "broker/admin/json.h"
+#include "broker/admin/metrics/thread_times.h"
 #include "broker/session/facts.h"
 
 namespace godwit::admin {
@@ -265,6 +266,20 @@ struct StageFacts {
 };
 GODWIT_FIELDS(StageFacts, stage, counts);
 
+GODWIT_FIELDS(ThreadTimes, thread, cpu_microseconds, waiting_microseconds);
+
+// The difference of two of these says how busy a node was between them.
+struct LoadFacts {
+  std::uint64_t uptime_microseconds = 0;
+  std::uint64_t granted_millicores = 0;
+  std::uint64_t throttled_microseconds = 0;
+  std::uint64_t cpu_microseconds = 0;     // This also has the threads that are not listed.
+  std::uint64_t synced_microseconds = 0;  // The commit thread has spent these in synced writes.
+  std::vector<ThreadTimes> threads;
+};
+GODWIT_FIELDS(LoadFacts, uptime_microseconds, granted_millicores, throttled_microseconds,
+              cpu_microseconds, synced_microseconds, threads);
+
 // The counters count since the start of the process. In a cluster, a session in a shard counts at
 // the shard's leader.
 struct NodeFacts {
@@ -286,10 +301,11 @@ struct NodeFacts {
   std::vector<AlarmFacts> alarms;
   std::vector<std::uint32_t> stage_bounds_microseconds;
   std::vector<StageFacts> stages;
+  std::optional<LoadFacts> load;  // Version 0.2.0 does not send it.
 };
 GODWIT_FIELDS(NodeFacts, node, version, ready, uptime_seconds, connections, sessions, subscriptions,
               queued_messages, retained_messages, received, sent, dropped, refused, shards_led,
-              memory_bytes, alarms, stage_bounds_microseconds, stages);
+              memory_bytes, alarms, stage_bounds_microseconds, stages, load);
 
 struct StatusQuestion {
   using Reply = NodeFacts;

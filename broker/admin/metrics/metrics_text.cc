@@ -141,6 +141,29 @@ void append_process(const ProcessMetrics& process, std::vector<MetricFamily>& fa
                             MetricKind::kGauge, process.start_time_seconds));
 }
 
+void append_threads(const ProcessMetrics& process, std::vector<MetricFamily>& families) {
+  families.push_back(single("godwit_process_granted_cpus",
+                            "The CPU quota, or else the cores on which the process may run.",
+                            MetricKind::kGauge,
+                            static_cast<double>(process.grant.millicores) / 1e3));
+  families.push_back(single("godwit_process_throttled_seconds_total",
+                            "Time in which a CPU quota held the process back, of all cores.",
+                            MetricKind::kCounter,
+                            static_cast<double>(process.grant.throttled_microseconds) / 1e6));
+  const auto append = [&](const char* name, const char* help, std::uint64_t ThreadTimes::*field) {
+    families.push_back({name, help, MetricType::Counter, {}});
+    for (const ThreadTimes& times : process.threads) {
+      ClientMetric metric = value_of(MetricKind::kCounter, static_cast<double>(times.*field) / 1e6);
+      metric.label.push_back({"thread", times.thread});
+      families.back().metric.push_back(std::move(metric));
+    }
+  };
+  append("godwit_thread_cpu_seconds_total", "Time of a thread on a CPU, in user and kernel.",
+         &ThreadTimes::cpu_microseconds);
+  append("godwit_thread_waiting_seconds_total", "Time in which a thread waited for a core.",
+         &ThreadTimes::waiting_microseconds);
+}
+
 MetricFamily build_info(const Version& version) {
   ClientMetric metric = value_of(MetricKind::kGauge, 1);
   metric.label = {
@@ -157,6 +180,7 @@ std::string metrics_text(std::span<const MetricSheet* const> sheets, const Proce
                          const Version& version, MetricsFormat format) {
   std::vector<MetricFamily> families{build_info(version)};
   append_process(process, families);
+  append_threads(process, families);
   for (const auto& [name, family] : add_up(sheets)) {
     families.push_back(family_of(family));
   }

@@ -94,12 +94,14 @@ double start_time_seconds() {
 
 }  // namespace
 
-ProcessMetrics read_process_metrics() {
+ProcessMetrics read_process_metrics(CpuGrant grant) {
   return {.resident_memory_bytes = resident_memory_bytes(),
           .open_descriptors = open_descriptors(),
           .descriptors_max = descriptors_max(),
           .cpu_seconds = cpu_seconds(),
-          .start_time_seconds = start_time_seconds()};
+          .start_time_seconds = start_time_seconds(),
+          .threads = read_thread_times(),
+          .grant = grant};
 }
 
 }  // namespace godwit::admin

@@ -2,6 +2,10 @@
 #pragma once
 
 #include <cstdint>
+#include <vector>
+
+#include "broker/admin/metrics/thread_times.h"
+#include "broker/admin/operations.h"
 
 namespace godwit::admin {
 
@@ -12,9 +16,11 @@ struct ProcessMetrics {
   std::uint64_t descriptors_max = 0;
   double cpu_seconds = 0;
   double start_time_seconds = 0;  // Since 1970.
+  std::vector<ThreadTimes> threads = {};
+  CpuGrant grant = {};
 };
 
-// Reads /proc. Thread: any.
-[[nodiscard]] ProcessMetrics read_process_metrics();
+// Reads /proc, and passes `grant` on. Thread: any.
+[[nodiscard]] ProcessMetrics read_process_metrics(CpuGrant grant = {});
 
 }  // namespace godwit::admin

@@ -12,6 +12,7 @@ set(PAGE_SCRIPTS
     script/promise.js
     script/views/cluster.js
     script/views/stages.js
+    script/views/threads.js
     script/views/overview.js
     script/views/lists.js
     script/views/client.js

@@ -3,6 +3,7 @@
 #include <string>
 
 #include "base/os/version.h"
+#include "broker/node/status/cpu_grant.h"
 
 namespace godwit::node {
 
@@ -32,5 +33,7 @@ admin::Version NodeOperations::version() const {
           .revision = std::string(os::kRevision),
           .build = std::string(os::kBuild)};
 }
+
+admin::CpuGrant NodeOperations::cpu_grant() const { return own_cpu_grant(); }
 
 }  // namespace godwit::node

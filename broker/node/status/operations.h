@@ -37,6 +37,7 @@ class NodeOperations final : public admin::Operations {
 
   [[nodiscard]] admin::Readiness readiness() const override;
   [[nodiscard]] admin::Version version() const override;
+  [[nodiscard]] admin::CpuGrant cpu_grant() const override;
   [[nodiscard]] admin::ClusterFacts cluster() const override { return cluster_(); }
   [[nodiscard]] const std::vector<const MetricSheet*>& sheets() const override { return sheets_; }
 

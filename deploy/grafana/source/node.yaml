@@ -17,8 +17,8 @@ tiles:
     help: MQTT connections that are open on this node.
     query: godwit_connections
   - title: Busiest thread
-    help: The share of the last five minutes in which the busiest I/O thread was not idle. Near 100 %, see "Busy I/O threads" below.
-    query: max(rate(godwit_io_busy_seconds_total[5m]))
+    help: The share of the last five minutes in which the busiest thread ran or waited for a core. Near 100 %, see "Threads" below.
+    query: max(rate(godwit_io_busy_seconds_total[5m]) or (rate(godwit_thread_cpu_seconds_total{thread!="rocksdb"}[5m]) + rate(godwit_thread_waiting_seconds_total[5m])))
     unit: percentunit
     colors: {0: green, 0.8: orange, 0.95: red}
   - title: Memory
@@ -43,6 +43,26 @@ tiles:
     empty: none
 
 rows:
+  Threads:
+    - title: Running
+      help: A thread near 100 % limits the node. Raise `io_threads`, `shard_threads` or `cluster.peer_threads`; docs/operations/threads.md says which. `rocksdb` is a sum.
+      unit: percentunit
+      lines:
+        "{{thread}}": rate(godwit_thread_cpu_seconds_total[$__rate_interval])
+    - title: Waiting for a core
+      help: More threads do not help here. If the node is throttled, raise its CPU limit. Otherwise give it cores of its own.
+      unit: percentunit
+      lines:
+        "{{thread}}": rate(godwit_thread_waiting_seconds_total[$__rate_interval])
+        throttled: rate(godwit_process_throttled_seconds_total[$__rate_interval])
+    - title: Commit thread
+      help: It waits for the disk between the two lines, which a faster disk shortens. If it runs nearly all the time, add nodes.
+      unit: percentunit
+      empty: no disk
+      lines:
+        in synced writes: rate(godwit_commit_synced_seconds_total[$__rate_interval])
+        running: rate(godwit_thread_cpu_seconds_total{thread="commit"}[$__rate_interval])
+
   Processor and memory:
     - title: Busy I/O threads
       help: If one thread is saturated and others are idle, set `connection_placement = "spread"`. If all are, raise `io_threads`. Waiting for a CPU counts as busy.
@@ -53,6 +73,7 @@ rows:
       help: The cores that all threads use together. If threads are busier than this explains, the machine or the container has too few.
       lines:
         cores: rate(godwit_process_cpu_seconds_total[$__rate_interval])
+        granted: godwit_process_granted_cpus
     - title: Falling behind
       help: "`thread`: the shards lack CPU time or wait for the disk. `stream`: many entries are on their way. Full mailboxes: one I/O thread is overloaded."
       unit: rate

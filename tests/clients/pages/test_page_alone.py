@@ -67,6 +67,39 @@ class PageOfOneTest(WithPage, BrokerTest):
         for counts, share, wanted in (([0, 0, 0], 0.5, None), ([4, 0, 0], 0.5, 5), ([1, 2, 0], 2 / 3, 15), ([1, 0, 9], 0.5, 20)):
             self.assertEqual(self.page.run(quantile, counts, share), wanted)
 
+    def test_each_thread_has_a_bar(self):
+        self.begin("io_threads=2")
+        self.page.expect("io-0", "io-1", "commit", "Uses", within=".threads")
+        self.inspect("threads")
+
+    def test_the_limit_of_a_node_is_named_with_its_remedy(self):
+        self.begin()
+
+        def load(share, cpu, waiting=0, throttled=0, synced=0, cores=8):
+            times = {"uptime": 100, "cpu": sum(cpu.values()), "throttled": throttled, "synced": synced}
+            threads = [{"thread": name, "cpu_microseconds": share * its, "waiting_microseconds": share * waiting}
+                       for name, its in cpu.items()]
+            return {"granted_millicores": 1000 * cores, "threads": threads,
+                    **{f"{name}_microseconds": share * its for name, its in times.items()}}
+
+        for cpu, rest, words in (({"io-0": 50, "rocksdb": 150}, {}, "No thread limits"),
+                                 ({"io-0": 90}, {"throttled": 10}, "CPU quota"),
+                                 ({"io-0": 90}, {"cores": 1}, "all its cores"),
+                                 ({"io-0": 50}, {"waiting": 40}, "more threads do not help"),
+                                 ({"io-0": 90, "commit": 5}, {"synced": 99}, "all shards. Raise shard_threads"),
+                                 ({"io-0": 90, "shard-0": 9}, {}, "Raise io_threads"),
+                                 ({"io-0": 90, "io-1": 9, "io-2": 9, "shard-0": 9}, {}, "workers. Add nodes"),
+                                 ({"io-0": 9, "io-1": 90, "io-2": 90, "shard-0": 9}, {}, "Raise io_threads."),
+                                 ({"io-0": 9, "io-1": 90}, {}, "connection_placement"),
+                                 ({"shard-0": 70, "shard-1": 90}, {}, "shard-1 limits this node. Raise shard_threads"),
+                                 ({"shard-0": 9, "shard-1": 90}, {}, "may be hot"),
+                                 ({"peers": 90}, {}, "cluster.peer_threads"),
+                                 ({"commit": 90}, {"synced": 99}, "Add nodes"),
+                                 ({"commit": 9}, {"synced": 99}, "wait for the disk"),
+                                 ({}, {}, "does not tell")):
+            self.assertIn(words, self.page.run("(loads) => el('p', {}, thread_figures(loads, false)).textContent",
+                                               [load(share, cpu, **rest) for share in (1, 2)]))
+
     def test_the_page_is_one_small_file_that_takes_no_markup(self):
         self.begin()
         with urllib.request.urlopen(urllib.request.Request(self.url, headers={"Accept": "text/html"})) as answer:

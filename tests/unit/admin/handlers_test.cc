@@ -13,6 +13,7 @@ class FakeOperations final : public Operations {
   [[nodiscard]] Readiness readiness() const override { return state; }
   [[nodiscard]] Version version() const override { return {"0.1.0", "abc\"def", "release"}; }
   [[nodiscard]] ClusterFacts cluster() const override { return page; }
+  [[nodiscard]] CpuGrant cpu_grant() const override { return {}; }
   [[nodiscard]] const std::vector<const MetricSheet*>& sheets() const override { return all; }
 
   Readiness state = Readiness::kReady;

@@ -5,7 +5,7 @@ add_room_test(node
 
 # The threads of a node together.
 add_test_suite(threaded_node
-  SOURCES ../net/loopback.cc commit_thread_test.cc node_threads_test.cc
+  SOURCES ../net/loopback.cc commit_thread_test.cc cpu_grant_test.cc node_threads_test.cc
   MAY_USE node
   PACKAGES fmt::fmt
   LABELS unit threaded)

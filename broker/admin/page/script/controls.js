@@ -21,7 +21,7 @@ const heading = (title, text) => el('hgroup', {}, el('h1', {}, title), note(text
  */
 const sign = (tone) => el('span', {class: `sign ${tone}`, 'aria-hidden': 'true'}, kSigns[tone]);
 
-/** @type {(tone: Tone, text: string) => HTMLElement} */
+/** @type {(tone: Tone, text: Child) => HTMLElement} */
 const badge = (tone, text) => el('span', {class: 'badge'}, sign(tone), text);
 
 /** @type {(verdict: Verdict, ...more: Child[]) => HTMLElement} */

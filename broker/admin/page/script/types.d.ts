@@ -26,6 +26,10 @@ interface Series { name: string; value: (sample: Sample) => number | null | unde
 type Axis = (values: number[]) =>
   { format: (value: number) => string; marks: number[]; height_of: (value: number) => number };
 
+/** The numbers are shares of the time. */
+interface ThreadUsage { name: string; kind: string; cpu: number; waiting: number; busy: number }
+interface Usage { threads: ThreadUsage[]; cores: number; granted: number; throttled: number }
+
 interface Survey {
   time_ms: number;
   nodes: Api.Page<Api.Node>;
@@ -54,6 +58,12 @@ declare namespace Api {
     alarms: Alarm[];
     stages: { stage: string; counts: number[] }[];
     stage_bounds_microseconds: number[];
+    load: Load | null;
+  }
+  interface Load {
+    uptime_microseconds: number; granted_millicores: number; throttled_microseconds: number;
+    cpu_microseconds: number; synced_microseconds: number;
+    threads: { thread: string; cpu_microseconds: number; waiting_microseconds: number }[];
   }
   interface Member {
     node: number; address: string; state: string; reaches: number[]; zone: string | null;

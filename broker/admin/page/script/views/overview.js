@@ -97,11 +97,11 @@ function overview_view({signal}) {
   const figures = el('div', {class: 'flow'});
   const verdict = el('div', {role: 'status'},
     banner({tone: 'quiet', title: 'Asking the nodes…', text: ''}));
-  const [plots, stages] = [make_plots(), make_stages()];
+  const [plots, threads, stages] = [make_plots(), make_threads(), make_stages()];
   const details = el('div', {class: 'stack', hidden: true}, alarms,
     el('section', {class: 'card cluster', 'aria-label': 'Cluster'}, picture,
       el('div', {class: 'flow'}, figures, el('details', {}, el('summary', {}, 'Shards'), shards))),
-    plots.element, stages.element);
+    plots.element, threads.element, stages.element);
   const configs = new Map();
   poll(signal, kOverviewPauseMs, async () => {
     const survey = await take_survey(configs).catch((error) => {
@@ -126,6 +126,7 @@ function overview_view({signal}) {
     patch(shards, shard_table(survey));
     past.add(survey);
     plots.update(survey);
+    threads.update(survey);
     stages.update();
   });
   return [el('h1', {class: 'unseen'}, 'Overview'), verdict, details];
