@@ -59,13 +59,15 @@ class Node:
         self.zone = ""
         self.process = None
 
+    def environment(self) -> dict[str, str]:
+        """Godwit would read the GODWIT_… variables as options."""
+        return {k: v for k, v in os.environ.items() if not k.startswith("GODWIT_")}
+
     def start(self):
         self.folder.mkdir(parents=True, exist_ok=True)
-        # Godwit would read the GODWIT_… variables as options.
-        environment = {k: v for k, v in os.environ.items() if not k.startswith("GODWIT_")}
         with open(self.log, "ab") as log:
             self.process = subprocess.Popen(
-                self.command, stderr=log, env=environment, start_new_session=True
+                self.command, stderr=log, env=self.environment(), start_new_session=True
             )
 
     @property

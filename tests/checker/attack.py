@@ -15,9 +15,11 @@ from checker.crowd import Crowd, Judgement
 from checker.ground import Ground
 from checker.links import Links
 from checker.nemesis import Fault, Nemesis, NodeFailed
+from kit.broker import wait_until
 from kit.metrics_page import NotServed
 from kit.nodes import EVERYWHERE_NODES_MAX, LocalCluster, Ports, put_into_zones
 from kit.spread import NotSpread
+from kit.threads import as_flags, expect_workers, several
 
 TOP = pathlib.Path(__file__).resolve().parents[2]
 EVIDENCE = TOP / "build" / "checker"
@@ -55,6 +57,7 @@ class Plan:
     rate: int = 1500
     readers: str = "many"  # Or "few": see clients/plan.h.
     lease_milliseconds: int | None = None  # The nodes' default if None.
+    threads: Sequence[int] = ()  # The nodes take these numbers of threads of each kind in turn.
 
 
 @dataclasses.dataclass
@@ -199,6 +202,8 @@ def attack(plan: Plan, programs: Programs, folder: pathlib.Path) -> Found:
     if plan.lease_milliseconds is not None:
         for node in cluster.all_nodes + cluster.edges:
             node.command += ["--set", f"cluster.lease_milliseconds={plan.lease_milliseconds}"]
+    for node, count in zip(cluster.all_nodes, itertools.cycle(plan.threads)):
+        node.command += as_flags(several(count))
     relays = Links(cluster.all_nodes + cluster.edges, plan.seed) if on_links else contextlib.nullcontext()
     struck = []
     trouble = ""
@@ -208,6 +213,8 @@ def attack(plan: Plan, programs: Programs, folder: pathlib.Path) -> Found:
                 found_with(programs.previous, cluster)
             cluster.start()
             cluster.wait_until_ready()
+            for node, count in zip(cluster.nodes, itertools.cycle(plan.threads)):
+                expect_workers(wait_until(lambda: node.page("metrics"), "the metrics"), count)
             before = remains.measured(serving(cluster))
             ports = [node.ports.mqtt for node in serving(cluster)]
             with Crowd(str(programs.checker), history, ports, seed=plan.seed, rate=plan.rate,

@@ -45,6 +45,8 @@ def parse_arguments():
     parser.add_argument("--readers", choices=("many", "few"), default="many",
                         help="few: one fast reader for most messages, which allows a higher rate")
     parser.add_argument("--lease", type=int, metavar="MS", help="cluster.lease_milliseconds of the nodes")
+    parser.add_argument("--threads", type=int, nargs="+", default=(), metavar="N",
+                        help="threads of each kind; the nodes take several numbers in turn")
     parser.add_argument("--list", action="store_true", help="tell the faults, and end")
     parser.add_argument("--keep", action="store_true",
                         help="keep history and data of a run without violations too")
@@ -118,7 +120,7 @@ def main() -> int:
     began = time.monotonic()
     print(f"--seed {seed}, everything is in {folder}", flush=True)
     plan = attack.Plan(seed, faults, arguments.seconds, arguments.strikes, arguments.rate,
-                       arguments.readers, arguments.lease)
+                       arguments.readers, arguments.lease, arguments.threads)
     found = attack.attack(plan, programs, folder)
     print(found.table())
     print(f"{time.monotonic() - began:.0f} s; {found.sentence()}")

@@ -33,10 +33,16 @@ class Cluster(unittest.TestCase):
     attacks."""
 
     def test_keeps_its_word_without_a_node(self):
-        self.attack("kill", "cut")
+        self.attack("kill", "cut", threads=(3, 1, 2))
 
     def test_keeps_its_word_when_a_node_loses_its_disk(self):
-        self.attack("lose-disk")
+        self.attack("lose-disk", threads=(1, 2, 3))
+
+    def test_keeps_its_word_with_one_thread_on_every_node(self):
+        self.attack("kill", "cut", "lose-disk", threads=(1,))
+
+    def test_keeps_its_word_with_four_threads_on_every_node(self):
+        self.attack("kill", "cut", "lose-disk", threads=(4,))
 
     def test_keeps_its_word_while_nodes_come_and_go(self):
         self.attack("grow", "scale", "shrink", "alone")
@@ -68,14 +74,15 @@ class Cluster(unittest.TestCase):
         self.attack("forget-all")
 
     @seeded()
-    def attack(self, *names, previous=None):
+    def attack(self, *names, previous=None, threads=()):
         faults = [strikes.BY_NAME[name] for name in names]
         for seed in range(SEED, SEED + ATTACKS_MAX):
-            plan = attack.Plan(seed, faults, SECONDS_MAX, strikes_max=len(faults))
+            plan = attack.Plan(seed, faults, SECONDS_MAX, strikes_max=len(faults), threads=threads)
             folder = attack.EVIDENCE / f"test-{'+'.join(names)}-{seed}"
             shutil.rmtree(folder, ignore_errors=True)  # A failed run leaves its folder.
             found = attack.attack(plan, attack.Programs(GODWIT, CHECKER, previous), folder)
-            told = f"{folder}: --seed {seed} --faults {','.join(names)}\n{found.table()}"
+            flags = f" --threads {' '.join(map(str, threads))}" if threads else ""
+            told = f"{folder}: --seed {seed} --faults {','.join(names)}{flags}\n{found.table()}"
             self.assertEqual(found.wrong, [], told)
             shutil.rmtree(folder)
             if found.status == 0:

@@ -19,6 +19,7 @@ import urllib.error
 import urllib.request
 
 from kit.metrics_page import sum_of
+from kit.threads import thread_variables
 
 TOP = pathlib.Path(__file__).resolve().parent.parent.parent
 # The deadline is long because sanitizers are slow and machines are shared. Nothing waits this long
@@ -149,10 +150,11 @@ class Broker:
     def launch(self, wrapper=()):
         """Starts the broker without waiting until it is ready. `wrapper` is a command prefix."""
         config = self.configure(self._config)
+        command = [*wrapper, program(), "serve", "--config", config, *self._flags]
         self.process = subprocess.Popen(
-            [*wrapper, program(), "serve", "--config", config, *self._flags],
+            command,
             cwd=self.folder,
-            env=environment(),
+            env=environment(**thread_variables(command)),
             stdin=subprocess.DEVNULL,
             stdout=subprocess.DEVNULL,
             stderr=subprocess.PIPE,

@@ -13,6 +13,7 @@ import tempfile
 from kit.broker import BROKEN, parse_logfmt, program, wait_until
 from kit.nodes import NODES, LocalCluster, Ports
 from kit.reserved_ports import reserve_ports
+from kit.threads import as_flags, several
 
 TRANSPORTS = ("tcp", "tls", "ws", "wss")
 
@@ -21,10 +22,11 @@ class BrokerCluster:
     """Three nodes. Each gets `config` besides its cluster settings.
 
     `prepare(folder)` may put stores into the folder before the nodes start. With `edges`, so many
-    edge nodes run too, and `ports` has only theirs.
+    edge nodes run too, and `ports` has only theirs. `threads` gives each node its number of threads of each kind.
     """
 
-    def __init__(self, config="", prepare=lambda folder: None, edges=0):
+    def __init__(self, config="", prepare=lambda folder: None, edges=0, threads=()):
+        self._threads = threads
         self._edges = edges
         self._config = config
         self._prepare = prepare
@@ -43,6 +45,8 @@ class BrokerCluster:
         numbers = iter(reserve_ports(3 * NODES))
         ports = [Ports(next(numbers), next(numbers), next(numbers)) for _ in range(NODES)]
         self._cluster = LocalCluster(program(), folder, ports, ["--config", str(config)])
+        for node, count in zip(self.nodes, self._threads):
+            node.command += as_flags(several(count))
         for _ in range(self._edges):
             self._cluster.add_edge(Ports(*reserve_ports(3)))
         self._cluster.start()

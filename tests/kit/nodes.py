@@ -3,12 +3,16 @@
 import local_cluster
 from kit.broker import wait_until
 from kit.metrics_page import NotServed, sum_of
+from kit.threads import thread_variables
 from local_cluster import EVERYWHERE_NODES_MAX, NODES, NODES_MAX, Ports, put_into_zones
 
 __all__ = ["EVERYWHERE_NODES_MAX", "NODES", "NODES_MAX", "LocalCluster", "Node", "Ports", "put_into_zones"]
 
 
 class Node(local_cluster.Node):
+    def environment(self):
+        return super().environment() | thread_variables(self.command)
+
     def metric(self, name, *label_values, **labels):
         """Returns the sum of the samples that match. Waits for a node that does not serve yet."""
 

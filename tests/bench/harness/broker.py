@@ -11,6 +11,7 @@ import tempfile
 import time
 
 from bench.harness import procfs
+from kit.threads import thread_variables
 
 READY_SECONDS = 20
 STOP_SECONDS = 15
@@ -125,8 +126,8 @@ class Broker:
         """Starts the broker without waiting, so that the caller can kill it during recovery."""
         with open(self.directory / "output", "ab") as output:
             self._process = subprocess.Popen(
-                [*through, *self._command], cwd=self.directory, env=environment(), stdin=subprocess.DEVNULL,
-                stdout=output, stderr=subprocess.STDOUT, start_new_session=True)
+                [*through, *self._command], cwd=self.directory, env=environment() | thread_variables(self._command),
+                stdin=subprocess.DEVNULL, stdout=output, stderr=subprocess.STDOUT, start_new_session=True)
 
     def _wait_for_port(self, port: int, deadline: float):
         while True:

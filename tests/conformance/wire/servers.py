@@ -10,9 +10,10 @@ import threading
 import time
 
 from kit import mqtt_packets as mqtt
-from kit.broker import DEADLINE_SECONDS, Broker
+from kit.broker import DEADLINE_SECONDS, Broker, wait_until
 from kit.broker_cluster import BrokerCluster
 from kit.reserved_ports import reserve_ports
+from kit.threads import as_flags, expect_workers, several
 from wire_client import WireClient
 
 MOSQUITTO = "/usr/sbin/mosquitto"
@@ -29,6 +30,7 @@ max_packet_size 4194304
 
 # The mute server never answers, so waiting longer shows nothing more.
 MUTE_DEADLINE_SECONDS = 0.2
+THREADS = 3
 
 
 class Visit:
@@ -36,7 +38,7 @@ class Visit:
 
     With `strict`, a "should" of the standard counts as a "must".
 
-    With `is_spread`, the connections are at several nodes. Packets may then still be in flight
+    With `is_spread`, the connections are at several nodes or threads. Packets may then still be in flight
     after the answer to a ping, and a request that involves other nodes is answered after later
     requests.
     """
@@ -123,14 +125,16 @@ class Visit:
 class Godwit:
     strict = True
     deadline = DEADLINE_SECONDS
+    options = {}
 
     def start(self):
-        self._broker = Broker(flags=["--allow-anonymous"])
+        self._broker = Broker(flags=["--allow-anonymous", *as_flags(self.options)])
         self.port = self._broker.start().port
+        self._is_spread = self._broker.events("starting")[0]["io_threads"] != "1"
         return self
 
     def visit(self, deadline=None):
-        return Visit(itertools.repeat(self.port), deadline or self.deadline, self.strict)
+        return Visit(itertools.repeat(self.port), deadline or self.deadline, self.strict, self._is_spread)
 
     def stop(self):
         """Stops the broker. Returns the faults in its log and exit code; empty if all is well."""
@@ -140,15 +144,25 @@ class Godwit:
         return faults + ([f"exit code {code}"] if code else [])
 
 
+class GodwitThreads(Godwit):
+    """One node with several threads of each kind."""
+
+    options = several(THREADS, in_cluster=False)
+
+    def expect_workers(self):
+        expect_workers(self._broker.http("/metrics")[1], THREADS)
+
+
 class GodwitCluster:
     """Three nodes; each connection goes to the next node."""
 
     strict = True
     deadline = DEADLINE_SECONDS
     edges = 0
+    threads = ()
 
     def start(self):
-        self._cluster = BrokerCluster(edges=self.edges).start()
+        self._cluster = BrokerCluster(edges=self.edges, threads=self.threads).start()
         self._ports = itertools.cycle(self._cluster.ports["tcp"])
         return self
 
@@ -157,6 +171,16 @@ class GodwitCluster:
 
     def stop(self):
         return self._cluster.stop()
+
+
+class GodwitClusterThreads(GodwitCluster):
+    """Two nodes with several threads of each kind, and one with the defaults."""
+
+    threads = (THREADS, 2)
+
+    def expect_workers(self):
+        for node, count in zip(self._cluster.nodes, self.threads):
+            expect_workers(wait_until(lambda: node.page("metrics"), "the metrics"), count)
 
 
 class GodwitEdges(GodwitCluster):

@@ -14,7 +14,8 @@ import re
 import tomllib
 import unittest
 
-from servers import Godwit, GodwitCluster, GodwitEdges, Mosquitto, Mute  # First: it finds the raw client.
+# This import comes first, because it finds the raw client.
+from servers import Godwit, GodwitCluster, GodwitClusterThreads, GodwitEdges, GodwitThreads, Mosquitto, Mute
 
 import conformance
 import rows
@@ -141,6 +142,21 @@ class OnEdges(OnCluster):
     server = GodwitEdges
 
 
+class OnThreads(OnCluster):
+    server = GodwitThreads
+
+    @classmethod
+    def tearDownClass(cls):
+        try:
+            cls.running.expect_workers()
+        finally:
+            super().tearDownClass()
+
+
+class OnClusterThreads(OnThreads):
+    server = GodwitClusterThreads
+
+
 class OnMute(AllAtOnce):
     server = Mute
     threads = 64
@@ -178,7 +194,8 @@ def add_methods(name, base, wanted):
     globals()[name] = type(name, (base,), {"__module__": __name__, **methods})
 
 
-ON_ALL = (("GodwitRows", OnGodwit), ("ClusterRows", OnCluster), ("EdgeRows", OnEdges), ("MuteRows", OnMute))
+ON_ALL = (("GodwitRows", OnGodwit), ("ClusterRows", OnCluster), ("EdgeRows", OnEdges), ("MuteRows", OnMute),
+          ("ThreadRows", OnThreads), ("ClusterThreadRows", OnClusterThreads))
 for class_name, base_class in ON_ALL:
     add_methods(class_name, base_class, lambda item: True)
 add_methods("MosquittoRows", OnMosquitto, lambda item: item.only is None)
