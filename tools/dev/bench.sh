@@ -15,7 +15,7 @@ bench_peer_packages() {
   fi
 }
 
-# verb_bench [quick|full|smoke|storm|fleet|edge|nodes|groups|--check|--accept|micro] [further arguments of the program behind it]
+# verb_bench [quick|full|smoke|storm|fleet|edge|nodes|groups|threads|--check|--accept|micro] [further arguments of the program behind it]
 verb_bench() {
   [ $# -gt 0 ] || set -- quick
   STEPS=4
@@ -62,6 +62,11 @@ verb_bench() {
       configure_and_compile release godwit godwit_load
       step "shared groups" "the lines above say which program has failed, and why" \
         "$PYTHON" tests/bench/groups.py --godwit "$RELEASE_BINARY" "${@:2}"
+      ;;
+    threads)
+      configure_and_compile release godwit
+      step "threads" "the line above says what has failed" \
+        "$PYTHON" tests/bench/threads.py --godwit "$RELEASE_BINARY" "${@:2}"
       ;;
     *)
       configure_and_compile release godwit godwit_load floor_relay

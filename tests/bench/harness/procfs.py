@@ -57,6 +57,17 @@ def exact_cpu_seconds(pids) -> float:
     return sum(map(int, times)) / 1e9
 
 
+def named_cpu_seconds(pid: int) -> list:
+    """Returns the name and the exact CPU time of each live thread."""
+    times = []
+    for task in pathlib.Path(f"/proc/{pid}/task").iterdir():
+        try:
+            times.append(((task / "comm").read_text().strip(), int((task / "schedstat").read_text().split()[0]) / 1e9))
+        except OSError:
+            continue  # The thread has ended.
+    return times
+
+
 def thread_cpu_seconds(pids) -> dict:
     """Maps the id of each thread to its user and system time."""
     times = {}
