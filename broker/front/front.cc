@@ -26,7 +26,8 @@ Front::~Front() {
 }
 
 std::optional<ConnectionIndex> Front::accept(PeerInfo peer, Turn& turn) {
-  if (parts_->stopping) {
+  // A gateway's socket may come from another thread during the stop, and still gets its answer.
+  if (parts_->stopping && peer.kind != PeerKind::kGatewaySocket) {
     return std::nullopt;
   }
   Connection& connection = parts_->add_connection(std::move(peer), turn.now);

@@ -4,13 +4,18 @@
 //      ▲        │  ▲        │  ▲
 //      └─ write buffer ─────┘  └── write buffer
 //
-// The I/O thread owns the sockets and the gateways, and makes every call. Only the first thread has
-// gateways, so a local client is never handed over. The time is LocalClients::now.
+// Each I/O thread owns its sockets and one gateway of each protocol, and makes every call. The time
+// is LocalClients::now.
+//
+// A local client is never handed over. So a gateway must use a client id only on one thread, its
+// home (LocalClients::home_of), and moves the socket there before it logs in (ADR 0045).
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string_view>
 
+#include "base/ids.h"
 #include "base/time.h"
 #include "broker/front/common/ids.h"
 
@@ -18,6 +23,13 @@ namespace godwit::gateway {
 
 // A listener and its sockets have this id. With kNone they speak MQTT.
 enum class GatewayId : std::uint8_t { kNone, kHttp };
+
+// Luggage is the state of a moving socket. Each gateway has a subclass, which any thread may
+// destroy.
+struct Luggage {
+  virtual ~Luggage() = default;
+  ThreadIndex to;
+};
 
 class Gateway {
  public:
@@ -28,11 +40,16 @@ class Gateway {
   virtual void accept(front::ConnectionIndex socket, std::uint16_t listener) = 0;
   virtual void receive(front::ConnectionIndex socket, std::string_view input) = 0;
   virtual void lost(front::ConnectionIndex socket) = 0;
+  // Forgets a socket that the gateway has put on LocalClients::leaving. Returns null if it stays.
+  [[nodiscard]] virtual std::unique_ptr<Luggage> depart(front::ConnectionIndex socket) = 0;
+  // Takes a socket from the same gateway of another thread. Its unsent output has come along.
+  virtual void arrive(front::ConnectionIndex socket, std::uint16_t listener,
+                      std::unique_ptr<Luggage> luggage) = 0;
 
   // Does the work that was put off, and handles deadlines. It is called at most once a turn.
   virtual void advance() = 0;
   [[nodiscard]] virtual Instant next_deadline() const = 0;
-  // Answers all requests and closes all sockets.
+  // Answers all requests and closes all sockets. It is called again after each late arrival.
   virtual void stop() = 0;
 };
 

@@ -14,17 +14,18 @@
 
 namespace godwit::gateway {
 
+// The threads of a node must get copies of one value, because the copies share the node's limits.
 struct GatewaySettings {
   using Make = std::function<std::unique_ptr<Gateway>(LocalClients&, MetricSheet&)>;
   std::map<GatewayId, Make> makers;
-  HashKey id_key;  // This random key makes client ids unique.
+  LocalSettings clients;
 };
 
 class Gateways {
  public:
   Gateways(const GatewaySettings& settings, front::Front& front, MetricSheet& metrics,
            LocalClients::Withdraw withdraw)
-      : clients_(front, settings.id_key, std::move(withdraw)) {
+      : clients_(front, settings.clients, std::move(withdraw)) {
     for (const auto& [id, make] : settings.makers) {
       all_.emplace_back(id, make(clients_, metrics));
     }

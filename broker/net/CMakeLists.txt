@@ -6,6 +6,7 @@ add_room(net
           accept/listener.cc accept/placement.cc accept/service_thread.cc
           client/client_connection.cc client/client_layers.cc client/client_socket.cc
           client/http_client.cc
+          io/gateway_mover.cc
           io/handshakes.cc io/io_thread.cc io/io_thread_logins.cc io/io_thread_mail.cc
           layers/proxy_header.cc layers/proxy_transform.cc
           layers/server_layers.cc layers/stream.cc
@@ -22,7 +23,8 @@ add_room(net
           accept/placement.h accept/service_thread.h
           client/client_connection.h client/client_layers.h client/client_socket.h
           client/http_client.h
-          io/authentication_service.h io/handshakes.h io/io_mail.h io/io_thread.h io/pace.h
+          io/authentication_service.h io/gateway_mover.h
+          io/handshakes.h io/io_mail.h io/io_thread.h io/pace.h
           layers/proxy_header.h layers/proxy_transform.h
           layers/server_layers.h layers/stream.h layers/transform.h
           layers/tls/pem_file.h layers/tls/tls_context.h layers/tls/tls_file.h layers/tls/tls_settings.h

@@ -1,5 +1,4 @@
 #include "broker/node/node.h"
-#include "broker/gateway/http/door.h"
 
 #include <algorithm>
 #include <csignal>
@@ -69,13 +68,16 @@ net::IoThreadSettings thread_settings(const config::Config& config) {
   for (const config::Durability durability : listener_durabilities(config.listeners)) {
     settings.answered_early.push_back(durability == config::Durability::kMemory);
   }
+  const std::uint16_t first =
+      net::first_thread_for_clients(config.io_threads, config.shard_threads);
+  const std::size_t for_clients = std::size_t{config.io_threads} - first;
   settings.handshakes = {
       .deadline = config.limits.handshake_deadline,
-      .unfinished_max = std::max<std::size_t>(1, config.limits.handshakes_max / config.io_threads)};
-  settings.gateways = {{{gateway::GatewayId::kHttp,
-                         door::door_with({door_origins(config.listeners),
-                                          config.profile == config::Profile::kDevelopment})}},
-                       crypto::make_hash_key()};
+      .unfinished_max = std::max<std::size_t>(1, config.limits.handshakes_max / for_clients)};
+  settings.gateways.makers[gateway::GatewayId::kHttp] = door::door_with(
+      {door_origins(config.listeners), config.profile == config::Profile::kDevelopment});
+  settings.gateways.clients.id_key = crypto::make_hash_key();
+  settings.gateways.clients.first_home = first;
   settings.close_grace = config.limits.close_grace;
   settings.drain_deadline = std::chrono::seconds(config.drain_seconds) - spreading_time(config);
   return settings;
@@ -227,7 +229,6 @@ void Node::build_io_shares() {
                                  .clock = needs_.clock,
                                  .log = Log(needs_.sink.of(LogRoom::kFront)),
                                  .net_log = net_log_}));
-    settings.thread.gateways = {};  // Only the first thread has them.
   }
   shards_->connect(mailboxes(), shares_.front()->thread().waker());
   for (const std::unique_ptr<IoShare>& share : shares_) {
@@ -250,8 +251,10 @@ std::vector<net::IoReceiver> Node::receivers() const {
 }
 
 void Node::build_distributor() {
-  const net::PlacementSettings settings{.rule = config_.connection_placement,
-                                        .gather_connections_max = config_.gather_connections_max};
+  const net::PlacementSettings settings{
+      .rule = config_.connection_placement,
+      .gather_connections_max = config_.gather_connections_max,
+      .first_thread = net::first_thread_for_clients(config_.io_threads, config_.shard_threads)};
   distributor_ = std::make_unique<net::Distributor>(receivers(), settings, needs_.clock.now());
 }
 

@@ -6,6 +6,33 @@
 #include "broker/gateway/http/events.h"
 
 namespace godwit::door {
+namespace {
+
+// The input of a moving connection stays in the node's budget.
+class MovingInput final : public gateway::Luggage {
+ public:
+  MovingInput(std::string input, Instant read_at, gateway::NodeCount held_bytes)
+      : input_(std::move(input)), read_at_(read_at), held_bytes_(std::move(held_bytes)) {
+    held_bytes_.add(std::ssize(input_));
+  }
+  ~MovingInput() override { held_bytes_.add(-std::ssize(input_)); }
+  MovingInput(const MovingInput&) = delete;
+  MovingInput& operator=(const MovingInput&) = delete;
+
+  [[nodiscard]] Instant read_at() const { return read_at_; }
+  [[nodiscard]] std::string take() {
+    held_bytes_.add(-std::ssize(input_));
+    return std::exchange(input_, {});
+  }
+
+ private:
+  std::string input_;
+  const Instant read_at_;
+  const gateway::NodeCount held_bytes_;
+};
+
+}  // namespace
+
 Connection::Connection(Context& context, front::ConnectionIndex index, std::uint16_t listener)
     : context_(context),
       index_(index),
@@ -86,8 +113,11 @@ void Connection::take_head(std::string_view& input, const Router& router) {
   if (!head) {
     refuse(problem_of(head.error()));
   } else if (head->has_value()) {
-    input.remove_prefix((*head)->size);
     begin_request(**head, router);
+    if (phase_ == Phase::kMoving) {
+      request_->head_text = input.substr(0, (*head)->size);
+    }
+    input.remove_prefix((*head)->size);
   }
 }
 
@@ -133,6 +163,35 @@ void Connection::take_body(std::string_view& input) {
 void Connection::count_held_bytes() {
   context_.budget.hold(held_bytes_,
                        input_.size() + (request_ == nullptr ? 0 : request_->body.text().size()));
+}
+
+// --- moves ---------------------------------------------------------------------------------------
+
+void Connection::move_to(ThreadIndex home) {
+  request_->home = home;
+  phase_ = Phase::kMoving;
+  wait_for(Limits::kAnswer);
+  context_.clients.leaving().add(index_);
+}
+
+std::unique_ptr<gateway::Luggage> Connection::pack() {
+  if (phase_ != Phase::kMoving) {
+    return nullptr;
+  }
+  note_reading();
+  context_.budget.hold(held_bytes_, 0);
+  auto luggage =
+      std::make_unique<MovingInput>(std::move(request_->head_text.append(input_, input_used_)),
+                                    read_at_, context_.budget.of_node);
+  luggage->to = request_->home;
+  return luggage;
+}
+
+void Connection::unpack(std::unique_ptr<gateway::Luggage> luggage, const Router& router) {
+  auto& moved = static_cast<MovingInput&>(*luggage);
+  read_at_ = moved.read_at();
+  unsent_bytes_ = socket().write_buffer.size();
+  receive(moved.take(), router);
 }
 
 // --- answers -------------------------------------------------------------------------------------
@@ -232,18 +291,17 @@ void Connection::close() {
 }
 
 void Connection::stop() {
-  if (responder_ != nullptr) {
+  if (responder_ != nullptr || phase_ == Phase::kMoving) {
     refuse(problem_of(mqtt::ReasonCode::kServerShuttingDown));
   }
   close();
 }
 
-bool Connection::is_unread() {
+void Connection::note_reading() {
   const std::size_t unsent = socket().write_buffer.size();
   if (unsent < std::exchange(unsent_bytes_, unsent) || unsent == 0) {
     read_at_ = context_.now();
   }
-  return context_.now() >= read_at_ + Limits::kUnread;
 }
 
 void Connection::sweep() {
@@ -251,7 +309,8 @@ void Connection::sweep() {
     return;
   }
   const bool is_late = context_.now() >= deadline_;
-  if (is_unread()) {
+  note_reading();
+  if (context_.now() >= read_at_ + Limits::kUnread) {
     context_.probe.unread.increment();
     close();
   } else if (phase_ == Phase::kIdle && !input_.empty()) {
@@ -266,7 +325,8 @@ void Connection::sweep() {
   } else if (is_late && phase_ == Phase::kServed) {
     responder_->time_out(*this);
   } else if (is_late) {
-    refuse({phase_ == Phase::kLogin ? Problem::kUnavailable : Problem::kTooSlow});
+    const bool waits_for_us = phase_ == Phase::kLogin || phase_ == Phase::kMoving;
+    refuse({waits_for_us ? Problem::kUnavailable : Problem::kTooSlow});
   }
 }
 

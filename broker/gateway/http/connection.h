@@ -1,7 +1,9 @@
 // A Connection is the HTTP state of one socket. It serves one request at a time:
 //
 //   kIdle ─► kHead ─► kLogin ─► kBody ─► kServed ─► kIdle, or kClosing ─► kClosed
-//                                           └─► kStream ─► kClosing
+//              └─► kMoving                  └─► kStream ─► kClosing
+//
+// A connection in kMoving goes to another thread, which reads the request again from its head.
 //
 // The socket is read while nothing is buffered, so that a hang-up is noticed in every phase.
 #pragma once
@@ -12,6 +14,7 @@
 #include <string>
 #include <string_view>
 
+#include "broker/gateway/gateway.h"
 #include "broker/gateway/http/call.h"
 #include "broker/gateway/http/context.h"
 #include "broker/gateway/http/responder.h"
@@ -30,6 +33,9 @@ struct Request {
   bool is_from_script = false;   // A script of a web page has sent it.
   bool is_event_source = false;  // It asks for a stream, and accepts server-sent events.
   mqtt::PacketId packet_id = mqtt::kNoPacketId;  // It is set once a PUBLISH waits for its PUBACK.
+  // These are set if the connection moves.
+  ThreadIndex home = ThreadIndex(0);
+  std::string head_text = {};
 };
 
 struct Answer {
@@ -41,7 +47,7 @@ struct Answer {
 
 class Connection {
  public:
-  // The router must answer a request, or hand it to a responder.
+  // The router must answer a request, hand it to a responder, or move it.
   using Router = std::function<void(Connection&, const http::Head&)>;
 
   Connection(Context& context, front::ConnectionIndex index, std::uint16_t listener);
@@ -55,6 +61,9 @@ class Connection {
   void wake() { context_.due.add(index_); }
   void sweep();
   void stop();
+  // These functions do the work of Gateway::depart and Gateway::arrive.
+  [[nodiscard]] std::unique_ptr<gateway::Luggage> pack();
+  void unpack(std::unique_ptr<gateway::Luggage> luggage, const Router& router);
 
   [[nodiscard]] const front::Connection& socket() const { return context_.port.at(index_); }
   [[nodiscard]] std::uint16_t listener() const { return listener_; }
@@ -67,6 +76,7 @@ class Connection {
   [[nodiscard]] Request& request() { return *request_; }
   // A responder may hand on a request that it has been served.
   void hand_to(Responder& responder);
+  void move_to(ThreadIndex home);
   void wait_for(Duration time) { deadline_ = context_.now() + time; }
   void answer(const Answer& answer);
   // Answers with an error. A stream gets the error as its last event.
@@ -79,6 +89,7 @@ class Connection {
   enum class Phase : std::uint8_t {
     kIdle,
     kHead,
+    kMoving,
     kLogin,
     kBody,
     kServed,
@@ -96,7 +107,7 @@ class Connection {
   void leave_responder();
   void close();
   void count_held_bytes();
-  [[nodiscard]] bool is_unread();
+  void note_reading();
 
   Context& context_;
   const front::ConnectionIndex index_;

@@ -13,8 +13,9 @@ namespace godwit::door {
 struct Context {
   gateway::LocalClients& clients;
   Probe probe;
+  gateway::NodeCount held_by_node;
   front::GatewayPort& port = clients.port();
-  gateway::Budget budget = {port.settings(), probe.held_bytes};
+  gateway::Budget budget = {port.settings(), probe.held_bytes, held_by_node};
   gateway::DueList due = {};            // These connections go on in the next turn.
   Instant keys_until = Instant::min();  // The requests with a key have used up the time until then.
   http::DateField date = {};

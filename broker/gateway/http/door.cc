@@ -19,12 +19,16 @@ using front::ConnectionIndex;
 
 class Door final : public gateway::Gateway {
  public:
-  Door(DoorSettings settings, gateway::LocalClients& clients, MetricSheet& metrics)
-      : settings_(std::move(settings)), context_{clients, Probe(metrics)} {}
+  Door(DoorSettings settings, gateway::NodeCount held, gateway::LocalClients& clients,
+       MetricSheet& metrics)
+      : settings_(std::move(settings)), context_{clients, Probe(metrics), std::move(held)} {}
 
   void accept(ConnectionIndex socket, std::uint16_t listener) override;
   void receive(ConnectionIndex socket, std::string_view input) override;
   void lost(ConnectionIndex socket) override { connections_.erase(socket.value()); }
+  [[nodiscard]] std::unique_ptr<gateway::Luggage> depart(ConnectionIndex socket) override;
+  void arrive(ConnectionIndex socket, std::uint16_t listener,
+              std::unique_ptr<gateway::Luggage> luggage) override;
   void advance() override;
   [[nodiscard]] Instant next_deadline() const override {
     return context_.due.empty() ? next_sweep_ : Instant::min();
@@ -94,6 +98,11 @@ void Door::route(Connection& caller, const http::Head& head) {
 }
 
 void Door::serve(Connection& caller, const http::Request& request) {
+  const std::string_view authorization = request.field("Authorization");
+  if (const ThreadIndex home = home_of(caller, authorization, context_);
+      home != context_.port.settings().self) {
+    return caller.move_to(home);
+  }
   const Call::Kind kind = caller.request().call.kind;
   context_.probe.requests[kind]->increment();
   if (kind == Call::kDescribe) {
@@ -106,7 +115,7 @@ void Door::serve(Connection& caller, const http::Request& request) {
          .content_type = "text/html; charset=utf-8",
          .fields = fmt::format("Content-Security-Policy: {}\r\n", page.content_security_policy)});
   }
-  if (const auto client = client_for(caller, request.field("Authorization"), context_)) {
+  if (const auto client = client_for(caller, authorization, context_)) {
     caller.hand_to(**client);
   } else {
     caller.refuse(client.error());
@@ -128,6 +137,22 @@ void Door::receive(ConnectionIndex socket, std::string_view input) {
   }
 }
 
+std::unique_ptr<gateway::Luggage> Door::depart(ConnectionIndex socket) {
+  const auto found = connections_.find(socket.value());
+  auto luggage = found == connections_.end() ? nullptr : found->second.pack();
+  if (luggage != nullptr) {
+    context_.probe.moves.increment();
+    connections_.erase(found);
+  }
+  return luggage;
+}
+
+void Door::arrive(ConnectionIndex socket, std::uint16_t listener,
+                  std::unique_ptr<gateway::Luggage> luggage) {
+  accept(socket, listener);
+  connections_.at(socket.value()).unpack(std::move(luggage), router_);
+}
+
 void Door::advance() {
   if (context_.now() >= next_sweep_) {
     std::ranges::for_each(connections_, [](auto& one) { one.second.sweep(); });
@@ -139,8 +164,9 @@ void Door::advance() {
 }  // namespace
 
 gateway::GatewaySettings::Make door_with(DoorSettings settings) {
-  return [its = std::move(settings)](gateway::LocalClients& clients, MetricSheet& metrics) {
-    return std::make_unique<Door>(its, clients, metrics);
+  return [its = std::move(settings), held = gateway::NodeCount()](gateway::LocalClients& clients,
+                                                                  MetricSheet& metrics) {
+    return std::make_unique<Door>(its, held, clients, metrics);
   };
 }
 

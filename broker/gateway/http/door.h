@@ -13,6 +13,7 @@ struct DoorSettings {
   bool is_development = false;
 };
 
+// All doors of the result and of its copies share the limits of one node.
 [[nodiscard]] gateway::GatewaySettings::Make door_with(DoorSettings settings);
 
 }  // namespace godwit::door

@@ -15,9 +15,11 @@ struct Probe {
         held_bytes(sheet.add(
             {MetricKind::kGauge, "godwit_door_held_bytes",
              "Bytes of unanswered requests and unacknowledged batches at the HTTP door."})),
-        unread(sheet.add(
-            {MetricKind::kCounter, "godwit_door_unread_total",
-             "Connections that the HTTP door closed because their peers did not read."})) {
+        unread(
+            sheet.add({MetricKind::kCounter, "godwit_door_unread_total",
+                       "Connections that the HTTP door closed because their peers did not read."})),
+        moves(sheet.add({MetricKind::kCounter, "godwit_door_moves_total",
+                         "Requests whose connection moved to the I/O thread that serves them."})) {
     for (const Route& route : kRoutes) {
       requests.push_back(&sheet.add({MetricKind::kCounter, "godwit_door_requests_total",
                                      "Valid requests at the HTTP door.", "route", route.name}));
@@ -32,6 +34,7 @@ struct Probe {
   Metric& connections;
   Metric& held_bytes;
   Metric& unread;
+  Metric& moves;
   std::vector<Metric*> requests;  // The index is a Call::Kind.
   std::vector<Metric*> refused;   // The index is a Problem::Kind.
 };

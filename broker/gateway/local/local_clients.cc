@@ -14,7 +14,7 @@ LocalClient* LocalClients::find_shared(const Caller& caller) {
     if (entry.client->is_current()) {
       return entry.client.get();
     }
-    shared_.erase(std::exchange(entry.shared, shared_.end()));
+    stop_sharing(entry);
   }
   return nullptr;
 }
@@ -26,9 +26,12 @@ Result<LocalClient*, mqtt::ReasonCode> LocalClients::log_in(const Caller& caller
   settings.keep_alive_seconds = 0;
   settings.limits.in_flight_max = client::kInFlightCeiling;
   if (settings.client_id.empty()) {
-    ++made_;
-    settings.client_id = fmt::format("{}{:016x}", front::kLocalClientPrefix,
-                                     siphash(id_key_, std::as_bytes(std::span(&made_, 1))));
+    // No two threads hash the same number.
+    const std::uint64_t number =
+        ++made_ * port().settings().thread_count + port().settings().self.value();
+    settings.client_id =
+        fmt::format("{}{:016x}", front::kLocalClientPrefix,
+                    siphash(settings_.id_key, std::as_bytes(std::span(&number, 1))));
   }
   if (!client::check(settings)) {
     return fail(mqtt::ReasonCode::kClientIdentifierNotValid);
@@ -45,7 +48,7 @@ Result<LocalClient*, mqtt::ReasonCode> LocalClients::log_in(const Caller& caller
   front_.identified(*index, {.certificate_name = std::string(caller.certificate_name)}, turn);
   Entry& entry =
       all_[index->value()] = {make({context_, *index, std::move(settings)}), shared_.end()};
-  if (caller.purpose && shared_.size() < Limits::kSharedClients) {
+  if (caller.purpose && settings_.shared_clients.take_one_of(Limits::kSharedClients)) {
     entry.shared = shared_.emplace(key_of(caller), *index).first;
   } else {
     entry.client->retire();
@@ -54,14 +57,29 @@ Result<LocalClient*, mqtt::ReasonCode> LocalClients::log_in(const Caller& caller
   return entry.client.get();
 }
 
+ThreadIndex LocalClients::home_of(std::string_view user, std::string_view name) const {
+  const std::uint64_t hash =
+      siphash({siphash(settings_.id_key, as_bytes(user)), 0}, as_bytes(name));
+  const std::uint64_t first = settings_.first_home;
+  return ThreadIndex(
+      static_cast<std::uint16_t>(first + hash % (port().settings().thread_count - first)));
+}
+
+void LocalClients::stop_sharing(Entry& entry) {
+  if (entry.shared != shared_.end()) {
+    shared_.erase(std::exchange(entry.shared, shared_.end()));
+    settings_.shared_clients.add(-1);
+  }
+}
+
 // The key begins with a keyed hash, so that the time of a search tells nothing about a password.
 // Only its last part can have a line end.
 const std::string& LocalClients::key_of(const Caller& caller) {
   fmt::memory_buffer key;
   fmt::format_to(fmt::appender(key), FMT_COMPILE("{:x}\n{}\n{}\n{}\n{}\n{}"),
-                 siphash(id_key_, as_bytes(caller.credentials)), caller.credentials,
-                 caller.listener, caller.address.substr(0, caller.address.rfind(':')),
-                 caller.purpose.value_or(""), caller.certificate_name);
+                 siphash(settings_.id_key, as_bytes(caller.credentials)), caller.credentials,
+                 caller.listener, caller.host(), caller.purpose.value_or(""),
+                 caller.certificate_name);
   return key_.assign(key.data(), key.size());
 }
 
@@ -73,9 +91,7 @@ LocalClient* LocalClients::find(front::ConnectionIndex index) {
 void LocalClients::remove(front::ConnectionIndex index) {
   const auto removed = all_.extract(index.value());
   CHECK(!removed.mapped().client->has_requests());
-  if (removed.mapped().shared != shared_.end()) {
-    shared_.erase(removed.mapped().shared);
-  }
+  stop_sharing(removed.mapped());
   front_.release(index);
 }
 

@@ -24,16 +24,24 @@ struct Caller {
   std::string_view certificate_name;
   std::string_view credentials;             // Neither this text nor the next has a line end.
   std::optional<std::string_view> purpose;  // Callers with the same one share a client.
+
+  [[nodiscard]] std::string_view host() const { return address.substr(0, address.rfind(':')); }
+};
+
+struct LocalSettings {
+  HashKey id_key;                // This random key makes client ids unique, and chooses homes.
+  std::uint16_t first_home = 0;  // The threads before this one are kept free of clients.
+  NodeCount shared_clients;
 };
 
 class LocalClients {
  public:
   // This function drops the password check of a client that has gone.
   using Withdraw = std::function<void(front::ConnectionId)>;
-  LocalClients(front::Front& front, const HashKey& id_key, Withdraw withdraw)
+  LocalClients(front::Front& front, LocalSettings settings, Withdraw withdraw)
       : context_{front.gateway_port()},
         front_(front),
-        id_key_(id_key),
+        settings_(std::move(settings)),
         withdraw_(std::move(withdraw)) {}
 
   // Gateways call these functions. `find_shared` returns null if the caller must log in.
@@ -45,6 +53,10 @@ class LocalClients {
   [[nodiscard]] Result<LocalClient*, mqtt::ReasonCode> log_in(const Caller& caller,
                                                               client::ClientSettings settings,
                                                               const Make& make);
+  // Returns the one thread of this node that serves what the user has under this name.
+  [[nodiscard]] ThreadIndex home_of(std::string_view user, std::string_view name) const;
+  // The I/O thread calls Gateway::depart for these sockets at the end of the turn.
+  [[nodiscard]] DueList& leaving() { return leaving_; }
 
   // The I/O thread calls the others. These three take what the front has for a connection without a
   // socket: its output, ResumeInput and CloseConnection. They ignore a client that has gone.
@@ -73,15 +85,17 @@ class LocalClients {
 
   [[nodiscard]] const std::string& key_of(const Caller& caller);
   [[nodiscard]] LocalClient* find(front::ConnectionIndex index);
+  void stop_sharing(Entry& entry);
   void poll_all(front::Turn& turn);
   void remove(front::ConnectionIndex index);
 
   LocalContext context_;
   front::Front& front_;
-  const HashKey id_key_;
+  const LocalSettings settings_;
   const Withdraw withdraw_;
   std::unordered_map<std::uint32_t, Entry> all_;  // The key is the index in the front.
   Shared shared_;
+  DueList leaving_;
   std::string key_;
   std::uint64_t made_ = 0;
   Instant next_sweep_ = kNever;

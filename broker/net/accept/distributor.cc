@@ -21,7 +21,7 @@ bool Distributor::place(NewSocket& fresh) {
     loads_[i].connections =
         static_cast<std::size_t>(std::max<std::int64_t>(0, load.sockets + under_way));
   }
-  const std::size_t to = fresh.gateway != gateway::GatewayId::kNone ? 0 : placement_.next(loads_);
+  const std::size_t to = placement_.next(loads_);
   IoMail item(std::move(fresh));
   if (!receivers_[to].mailbox->post(item)) {
     fresh = std::move(std::get<NewSocket>(item));

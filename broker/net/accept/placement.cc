@@ -5,8 +5,9 @@
 namespace godwit::net {
 
 std::size_t Placement::next(std::span<const ThreadLoad> threads) {
-  CHECK(!threads.empty());
-  return gathers(threads) ? 0 : least_loaded(threads);
+  CHECK(threads.size() > settings_.first_thread);
+  threads = threads.subspan(settings_.first_thread);
+  return settings_.first_thread + (gathers(threads) ? 0 : least_loaded(threads));
 }
 
 bool Placement::gathers(std::span<const ThreadLoad> threads) const {

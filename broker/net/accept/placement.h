@@ -22,7 +22,16 @@ struct PlacementSettings {
   PlacementRule rule = PlacementRule::kGather;
   // Connections are spread once the whole process has this many.
   std::size_t gather_connections_max = 256;
+  // The threads before this one get no connections, and the rule takes this one for the first.
+  std::uint16_t first_thread = 0;
 };
+
+// The first I/O thread is the exchange of the shard threads. It is kept free of clients if at least
+// two threads remain for them.
+[[nodiscard]] constexpr std::uint16_t first_thread_for_clients(std::size_t io_threads,
+                                                               std::size_t shard_threads) {
+  return shard_threads > 1 && io_threads >= 3 ? 1 : 0;
+}
 
 // The load of a thread at the time when a connection is placed.
 struct ThreadLoad {
@@ -34,7 +43,7 @@ class Placement {
  public:
   explicit Placement(const PlacementSettings& settings) : settings_(settings) {}
 
-  // Returns an index into `threads`, which must not be empty.
+  // Returns an index into `threads`, which must include `first_thread`.
   [[nodiscard]] std::size_t next(std::span<const ThreadLoad> threads);
 
  private:

@@ -26,7 +26,15 @@ struct NewSocket {
   std::string address;              // The peer's address.
   std::uint16_t listener = 0;       // Index into IoThreadSettings::listener_names.
   std::unique_ptr<Stream> stream;   // Null for plain TCP.
-  gateway::GatewayId gateway = {};  // Only the first I/O thread has gateways.
+  gateway::GatewayId gateway = {};  // It takes the input instead of the front.
+};
+
+// A gateway's socket takes this along to another thread.
+struct GatewayMove {
+  gateway::GatewayId gateway = {};
+  front::PeerIdentity peer;
+  std::string output;  // These bytes are not sent yet.
+  std::unique_ptr<gateway::Luggage> luggage;
 };
 
 // Another I/O thread hands over a connection whose session lives on the receiving thread.
@@ -36,6 +44,7 @@ struct HandedOver {
   std::unique_ptr<Stream> stream;
   Rest rest;  // Bytes that were read but not yet parsed.
   std::unique_ptr<front::PendingConnect> connect;
+  std::unique_ptr<GatewayMove> of_gateway = nullptr;  // A gateway's socket has no `connect`.
 };
 
 // The authentication pool sends this result.

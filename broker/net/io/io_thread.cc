@@ -65,6 +65,9 @@ bool IoThread::turn(Duration longest) {
   // connection. With a reduced events_max_, the mailbox's wake-up may be among the events not yet
   // reported.
   mail_due_ = mail_due_ || woken.rung || events_max_ < Poller::kEventsMax;
+  // A gateway's request must not overtake the mail of one that another thread has answered, even if
+  // the wake-up for that mail is late.
+  mail_due_ = mail_due_ || (mailboxes_.size() > 1 && turn.now >= gateways_.next_deadline());
   if (mail_due_) {
     take_mail(turn);
   }
@@ -305,6 +308,8 @@ void IoThread::finish_turn(front::Turn& turn) {
     // The shards still run, because other nodes wait for them. The next turn handles their answers.
     records::ShardMail nothing;
     needs_.shards.exchange(nothing, shard_answers_, turn.now);
+  } else if (!gateways_.clients().leaving().empty()) {
+    mover_.send_off(mailboxes_, turn);
   }
 }
 
@@ -361,7 +366,7 @@ void IoThread::carry_out(front::Authenticate& effect, front::Turn& turn) {
 }
 
 void IoThread::carry_out(front::HandOver& effect, front::Turn& /*turn*/) {
-  CHECK(sockets_.has(effect.connection));  // Only the first thread uses the ids of local clients.
+  CHECK(sockets_.has(effect.connection));  // Only its home uses the id of a local client.
   // A lost socket is handed over too: the receiving thread reports the loss to its front.
   Socket& socket = sockets_.at(effect.connection);
   HandedOver moved;

@@ -36,6 +36,7 @@
 #include "broker/front/front.h"
 #include "broker/front/shards/shard_port.h"
 #include "broker/net/io/authentication_service.h"
+#include "broker/net/io/gateway_mover.h"
 #include "broker/net/io/handshakes.h"
 #include "broker/net/io/io_mail.h"
 #include "broker/net/layers/stream.h"
@@ -188,6 +189,7 @@ class IoThread final : public AuthenticationReply {
   Reader reader_;
   Flusher flusher_;
   Handshakes handshakes_;
+  GatewayMover mover_{{needs_.front, gateways_, sockets_, probe_}};
 
   Instant working_since_;  // The end of the last wait.
   Phase phase_ = Phase::kRunning;

@@ -116,7 +116,8 @@ void IoThread::accept(NewSocket& fresh, front::Turn& turn) {
   info.shakes_hands = fresh.stream != nullptr && !fresh.stream->ready();
   const bool speaks_mqtt = fresh.gateway == gateway::GatewayId::kNone;
   info.kind = speaks_mqtt ? front::PeerKind::kClient : front::PeerKind::kGatewaySocket;
-  const auto index = needs_.front.accept(std::move(info), turn);
+  const auto index =
+      phase_ == Phase::kRunning ? needs_.front.accept(std::move(info), turn) : std::nullopt;
   if (!index) {
     probe_.connection_refused(RefusalReason::kFront);
     return;
@@ -134,6 +135,19 @@ void IoThread::accept(NewSocket& fresh, front::Turn& turn) {
 }
 
 void IoThread::take(HandedOver& moved, front::Turn& turn) {
+  if (moved.of_gateway != nullptr) {
+    front::PeerInfo info = peer({}, moved.listener);
+    info.kind = front::PeerKind::kGatewaySocket;
+    const ConnectionIndex arrived = needs_.front.accept(std::move(info), turn).value();
+    open(arrived, moved, turn);
+    if (sockets_.has(arrived)) {
+      mover_.take_in(arrived, *moved.of_gateway, turn);
+    }
+    if (phase_ != Phase::kRunning) {
+      gateways_.stop(turn.now);
+    }
+    return;
+  }
   // The peer's address comes with the pending CONNECT.
   const ConnectionIndex index =
       needs_.front.adopt(peer({}, moved.listener), std::move(moved.connect), turn);

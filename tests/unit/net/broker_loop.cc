@@ -64,6 +64,8 @@ std::int64_t metric_of(const MetricSheet& sheet, std::string_view name,
 BrokerLoop::BrokerLoop(const LoopOptions& options)
     : shards_(options.threads, clock.now()), threads_(options.threads) {
   std::vector<IoMailbox*> mailboxes;
+  gateway::GatewaySettings gateways;
+  gateways.makers[gateway::GatewayId::kHttp] = door::door_with({.origins = {{}}});
   for (std::uint16_t i = 0; i < options.threads; ++i) {
     Thread& thread = threads_[i];
     thread.metrics = std::make_unique<MetricSheet>();
@@ -80,7 +82,7 @@ BrokerLoop::BrokerLoop(const LoopOptions& options)
     IoThreadSettings settings;
     settings.self = ThreadIndex(i);
     settings.listener_names = {"test"};
-    settings.gateways.makers[gateway::GatewayId::kHttp] = door::door_with({.origins = {{}}});
+    settings.gateways = gateways;
     settings.close_grace = kCloseGrace;
     settings.drain_deadline = kDrainDeadline;
     settings.mailbox_items_max = options.mailbox_items_max;
@@ -112,7 +114,7 @@ Peer BrokerLoop::connect(std::size_t thread, std::unique_ptr<Stream> stream, int
 
 Peer BrokerLoop::connect_to_door(int buffer_bytes) {
   Pair pair = connected_pair(buffer_bytes);
-  threads_[0].io->mailbox().post_always(NewSocket{
+  threads_[door_connections_++ % threads_.size()].io->mailbox().post_always(NewSocket{
       .socket = std::move(pair.server), .address = "peer", .gateway = gateway::GatewayId::kHttp});
   return std::move(pair.client);
 }

@@ -81,6 +81,7 @@ class BrokerLoop {
   // A `buffer_bytes` other than 0 sets small socket buffers.
   [[nodiscard]] Peer connect(std::size_t thread = 0, std::unique_ptr<Stream> stream = nullptr,
                              int buffer_bytes = 0);
+  // The threads get these connections in turn, from the first on.
   [[nodiscard]] Peer connect_to_door(int buffer_bytes = 0);
   // Runs one turn of each thread that has not ended, in order, or of one thread only.
   void turn();
@@ -110,6 +111,7 @@ class BrokerLoop {
   testkit::CountingRandom random_;
   LoopShards shards_;
   std::vector<Thread> threads_;
+  std::size_t door_connections_ = 0;
 };
 
 // A LoopClient is an MQTT client on one of the loop's connections. It runs turns while it waits.

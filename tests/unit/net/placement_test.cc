@@ -43,6 +43,17 @@ TEST(Placement, spread_does_not_ask_who_is_busy) {
   EXPECT_EQ(placement.next(Loads{{.connections = 1, .busy = true}, {.connections = 2}}), 0U);
 }
 
+TEST(Placement, keeps_clients_off_the_exchange_if_two_threads_remain) {
+  EXPECT_EQ(first_thread_for_clients(8, 1), 0);
+  EXPECT_EQ(first_thread_for_clients(2, 4), 0);
+  EXPECT_EQ(first_thread_for_clients(3, 2), 1);
+  Placement spread({.rule = PlacementRule::kSpread, .first_thread = 1});
+  EXPECT_EQ(place(spread, Loads(3), 8), (std::vector<std::size_t>{0, 4, 4}));
+  Placement gather({.gather_connections_max = 10, .first_thread = 1});
+  EXPECT_EQ(place(gather, Loads{{.busy = true}, {}, {}}, 12), (std::vector<std::size_t>{0, 10, 2}));
+  EXPECT_EQ(gather.next(Loads{{}, {.connections = 1, .busy = true}, {}}), 2U);
+}
+
 TEST(Placement, gather_fills_the_first_thread_up_to_its_bound) {
   Placement placement({.rule = PlacementRule::kGather, .gather_connections_max = 10});
   EXPECT_EQ(place(placement, Loads(3), 9), (std::vector<std::size_t>{9, 0, 0}));

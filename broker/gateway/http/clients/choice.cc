@@ -26,13 +26,16 @@ gateway::Caller caller_of(const Connection& connection, std::string_view authori
           {}};
 }
 
+std::string user_of(const client::ClientSettings& settings, const gateway::Caller& caller) {
+  return caller.certificate_name.empty() ? settings.user_name.value_or("")
+                                         : std::string(caller.certificate_name);
+}
+
 // Each user has sessions of its own. The front refuses a name that the login does not prove.
 void name_session(client::ClientSettings& settings, const gateway::Caller& caller,
                   std::string_view name) {
-  const std::string_view certified = caller.certificate_name;
-  settings.client_id = fmt::format(
-      "{}{}/{}", front::kLocalClientPrefix,
-      percent_encoded(certified.empty() ? settings.user_name.value_or("") : certified), name);
+  settings.client_id = fmt::format("{}{}/{}", front::kLocalClientPrefix,
+                                   percent_encoded(user_of(settings, caller)), name);
 }
 
 void keep_session(client::ClientSettings& settings, std::uint32_t seconds) {
@@ -123,6 +126,30 @@ Result<Responder*, Problem> new_client(const Call& call, const gateway::Caller& 
 }
 
 }  // namespace
+
+ThreadIndex home_of(Connection& connection, std::string_view authorization,
+                    const Context& context) {
+  const front::FrontSettings& here = context.port.settings();
+  const Call& call = connection.request().call;
+  const bool names_queue = call.kind == Call::kFetch || call.kind == Call::kDeleteQueue;
+  if (here.thread_count == 1 || (!names_queue && !call.publishes())) {
+    return here.self;
+  }
+  // The first thread passes a shard's QoS 2 messages on to live subscribers. An answer from another
+  // thread could come before that, and the next message overtake. The limit of keys is kept there
+  // too.
+  if (!call.idempotency_key.empty()) {
+    return ThreadIndex(0);
+  }
+  const auto login = login_of(authorization);
+  if (!login) {
+    return here.self;
+  }
+  const gateway::Caller caller = caller_of(connection, authorization);
+  // The home of a session depends only on what its client id is made of.
+  return context.clients.home_of(user_of(*login, caller),
+                                 names_queue ? std::string_view(call.name) : caller.host());
+}
 
 Result<Responder*, Problem> client_for(Connection& connection, std::string_view authorization,
                                        Context& context) {

@@ -3,6 +3,8 @@
 // A publish with an Idempotency-Key gets a persistent session that is named after key and message.
 // It is sent at QoS 2 under the first packet id, which is never released. So the shard of that
 // session publishes it once, whichever nodes its repeats reach.
+//
+// Requests that share a client or a session have the same home, the thread that must serve them.
 #pragma once
 
 #include <string_view>
@@ -10,6 +12,10 @@
 #include "broker/gateway/http/connection.h"
 
 namespace godwit::door {
+
+// Returns the present thread for a request that any thread can serve.
+[[nodiscard]] ThreadIndex home_of(Connection& connection, std::string_view authorization,
+                                  const Context& context);
 
 [[nodiscard]] Result<Responder*, Problem> client_for(Connection& connection,
                                                      std::string_view authorization,
