@@ -92,7 +92,7 @@ class PageOfOneTest(WithPage, BrokerTest):
                                  ({"io-0": 9, "io-1": 90, "io-2": 90, "shard-0": 9}, {}, "Raise io_threads."),
                                  ({"io-0": 9, "io-1": 90}, {}, "connection_placement"),
                                  ({"shard-0": 70, "shard-1": 90}, {}, "shard-1 limits this node. Raise shard_threads"),
-                                 ({"shard-0": 9, "shard-1": 90}, {}, "may be hot"),
+                                 ({"io-0": 40, "shard-0": 25, "shard-1": 25}, {}, "take turns"),
                                  ({"peers": 90}, {}, "cluster.peer_threads"),
                                  ({"commit": 90}, {"synced": 99}, "Add nodes"),
                                  ({"commit": 9}, {"synced": 99}, "wait for the disk"),

@@ -14,7 +14,7 @@ from kit.metrics_page import sum_of
 from kit.paused_thread import paused_thread
 from kit.raw_client import Closed, RawClient
 from kit.reserved_ports import HOST
-from kit.threads import cpu_by_thread, workers_in
+from kit.threads import cpu_by_thread
 from threaded import Flows, ThreadsTest
 
 STALL_SECONDS = 3
@@ -59,20 +59,31 @@ class Cases:
         data.check_all(nodes[-1])
 
     def test_pings_and_probes_are_answered_while_a_worker_stands_still(self):
+        self.stall("shard-1")
+
+    def test_clients_stay_while_no_worker_can_step_in(self):
+        """A node of a cluster renews no lease then, so it pauses its clients (docs/clustering.md)."""
+        self.stall("shard-0", "shard-1", answers_pings=self.NODES == 1)
+
+    def stall(self, *workers, answers_pings=True):
         nodes = self.start_with(self.make_threaded(self.NODES), 2)
         here, flows = nodes[0], Flows(self, nodes)
         clients = [self.admitted(here, f"pinger-{number}", **KEPT) for number in range(8)]
         with contextlib.ExitStack() as load:
             # The load begins in the pause, since a busy worker might be caught with a lock in its hands.
-            with paused_thread(here.process.pid, "shard-1"):
+            with contextlib.ExitStack() as pauses:
+                for name in workers:
+                    pauses.enter_context(paused_thread(here.process.pid, name))
                 load.enter_context(flows.running())
                 end = time.monotonic() + STALL_SECONDS
                 while time.monotonic() < end:
-                    for client in clients:
+                    for client in clients if answers_pings else ():
                         client.ping()
                     self.assertEqual([probe(here, "/livez"), probe(here, "/metrics")], [200, 200])
                     self.assertIn(probe(here, "/readyz"), (200, 503))
                     time.sleep(PROBE_SECONDS)
+            for client in clients:
+                client.ping()
             flows.wait_for_more()
         self.wait_until_ready(*nodes)
         flows.check(here)
@@ -106,15 +117,12 @@ class Alone(Cases, ThreadsTest):
         Data(self, node).check_all(node)
         self.stop(node)
 
-    def test_a_hot_shard_shows_in_its_worker_and_leaves_room_for_others(self):
+    def test_a_hot_shard_leaves_room_for_others(self):
         [node] = self.start_with(self.make_threaded(1), 4)
         with Flows(self, [node], "hot", readers=1).running() as flows:
-            before = workers_in(self.metrics_of(node))
             flows.wait_for_more(3000)
-            spent = sorted(seconds - before[name] for name, seconds in workers_in(self.metrics_of(node)).items())
             Data(self, node).check_all(node)
         flows.check(node)
-        self.assertGreater(spent[-1], 2 * spent[-2], spent)
 
     def test_the_metrics_have_the_time_of_each_thread(self):
         [node] = self.start_with(self.make_threaded(1), 1)

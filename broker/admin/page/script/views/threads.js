@@ -53,8 +53,7 @@ function remedy_for({name, kind}, threads, is_edge) {
   const remedies = {
     io: is_uneven ? ['Another I/O thread has room. Set ', code('connection_placement = "spread"'),
       '. If that is set, add nodes.'] : raise('io_threads'),
-    shard: is_uneven ? 'Another worker has room, so a shard may be hot. Divide the busiest ' +
-      'subscriber into several clients.' : raise('shard_threads'),
+    shard: raise('shard_threads'),
     peers: ['Raise ', code('cluster.peer_threads'), ', up to one for each other node.'],
     auth: raise('access.authentication_threads'),
     commit: 'A node has only one. Add nodes, with three copies of each shard.',
@@ -83,6 +82,12 @@ function limit_of({threads, cores, granted, throttled}, is_edge) {
   const busiest = single.find((one) => one.cpu + one.waiting >= kBusyShare);
   if (busiest) {
     return ['warn', [code(busiest.name), ' limits this node. ', remedy_for(busiest, threads, is_edge)]];
+  }
+  // A hot shard passes from worker to worker, so it fills none of them.
+  const in_turns = single.filter((one) => one.kind === 'shard' || one.name === 'io-0');
+  if (sum(in_turns.map((one) => one.cpu)) >= kBusyShare) {
+    return ['quiet', ['No thread is full, but ', code('io-0'), ' and the workers take turns. If messages ',
+      'are late, raise ', code('shard_threads'), ', or divide the busiest subscriber into several clients.']];
   }
   if (single.some((one) => one.busy >= kBusyShare)) {
     return ['quiet', 'Acknowledgements wait for the disk. A faster disk helps, or more messages in flight.'];
