@@ -26,7 +26,9 @@ class WorkerOrder : public testing::TestWithParam<int> {
                            .client_hash = 1,
                            .connection = connection_number(ThreadIndex(0), shard + 1U),
                            .expiry_interval_seconds = 99,
-                           .receive_maximum = 9};
+                           .receive_maximum = 9,
+                           .queue_messages_max = 9,
+                           .queue_bytes_max = 9'999};
     });
     commit({});
     subscribe_all("t");
