@@ -5,6 +5,9 @@
 #include <sys/socket.h>
 
 #include <array>
+#include <bit>
+#include <charconv>
+#include <cstdint>
 #include <cstring>
 
 namespace godwit::net {
@@ -19,8 +22,14 @@ std::string address_text(const sockaddr& address) {
   if (address.sa_family == AF_INET) {
     sockaddr_in v4{};
     std::memcpy(&v4, &address, sizeof(v4));
-    inet_ntop(AF_INET, &v4.sin_addr, text.data(), text.size());
-    return std::string(text.data()) + ':' + std::to_string(ntohs(v4.sin_port));
+    // inet_ntop calls sprintf, which would be a tenth of the instructions of a connect.
+    char* end = text.data();
+    for (const std::uint8_t number : std::bit_cast<std::array<std::uint8_t, 4>>(v4.sin_addr)) {
+      end = std::to_chars(end, &text.back(), number).ptr;
+      *end++ = '.';
+    }
+    end[-1] = ':';
+    return {text.data(), std::to_chars(end, &text.back(), ntohs(v4.sin_port)).ptr};
   }
   if (address.sa_family == AF_INET6) {
     sockaddr_in6 v6{};
