@@ -5,8 +5,12 @@
 namespace godwit::session {
 
 bool PacketIdSet::insert(mqtt::PacketId id) {
+  if (ids_.empty() || ids_.back() < id) {
+    ids_.push_back(id);
+    return true;
+  }
   const auto at = std::lower_bound(ids_.begin(), ids_.end(), id);
-  if (at != ids_.end() && *at == id) {
+  if (*at == id) {
     return false;
   }
   ids_.insert(at, id);
@@ -14,7 +18,8 @@ bool PacketIdSet::insert(mqtt::PacketId id) {
 }
 
 bool PacketIdSet::erase(mqtt::PacketId id) {
-  const auto at = std::lower_bound(ids_.begin(), ids_.end(), id);
+  const bool is_first = !ids_.empty() && ids_[0] == id;
+  const auto at = is_first ? ids_.begin() : std::lower_bound(ids_.begin(), ids_.end(), id);
   if (at == ids_.end() || *at != id) {
     return false;
   }
@@ -23,7 +28,7 @@ bool PacketIdSet::erase(mqtt::PacketId id) {
 }
 
 bool PacketIdSet::contains(mqtt::PacketId id) const {
-  return std::binary_search(ids_.begin(), ids_.end(), id);
+  return !ids_.empty() && id <= ids_.back() && std::binary_search(ids_.begin(), ids_.end(), id);
 }
 
 }  // namespace godwit::session
