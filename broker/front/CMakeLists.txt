@@ -58,3 +58,11 @@ add_room(front
           state/topic_aliases.h state/write_buffer.h
   MAY_USE base mqtt session routing access records
   PACKAGES nlohmann_json::nlohmann_json)
+
+# A message passes through these sources. In one batch, the functions marked `flatten` can inline
+# their whole path; `noinline` keeps the rare branches out of them.
+add_batch(front message_path
+  SOURCES dispatch.cc front.cc delivery/delivery.cc delivery/publish_layouts.cc delivery/wire.cc
+          fanout/fanout.cc fanout/long_fanouts.cc fanout/receivers.cc packets/ack_flow.cc
+          packets/publish_flow.cc state/connection.cc state/session_table.cc state/write_buffer.cc)
+add_batch(front connections READS nlohmann SOURCES connections/ state/client_events.cc)

@@ -159,8 +159,8 @@ void dispatch(Parts& parts, Connection& connection, const mqtt::Frame& frame, In
   kHandlers[static_cast<std::size_t>(frame.type)](parts, connection, frame, now);
 }
 
-void refuse_frame(Parts& parts, Connection& connection, PacketType type,
-                  const mqtt::DecodeError& error) {
+[[gnu::noinline]] void refuse_frame(Parts& parts, Connection& connection, PacketType type,
+                                    const mqtt::DecodeError& error) {
   // MQTT-3.1.0-1: an invalid first frame gets no reply, except an oversized CONNECT (E-059).
   const bool answered = type == PacketType::kConnect && error.reason == ReasonCode::kPacketTooLarge;
   if (connection.is<AwaitConnect>() && !answered) {

@@ -63,7 +63,8 @@ void Front::identified(ConnectionIndex index, PeerIdentity identity, Turn& turn)
 
 const Connection& Front::at(ConnectionIndex index) const { return parts_->connections.at(index); }
 
-std::size_t Front::receive(ConnectionIndex index, std::span<const std::byte> input, Turn& turn) {
+[[gnu::flatten]] std::size_t Front::receive(ConnectionIndex index, std::span<const std::byte> input,
+                                            Turn& turn) {
   Connection& connection = parts_->connections.at(index);
   check_leases(turn);
   Parts::InputShare& share = parts_->input_share_of(connection);

@@ -56,7 +56,8 @@ DecodeResult<std::optional<std::size_t>> peek_packet_size(ByteView input,
   return header->packet_size;
 }
 
-DecodeResult<std::optional<Frame>> next_frame(ByteView input, std::uint32_t maximum_packet_size) {
+[[gnu::flatten]] DecodeResult<std::optional<Frame>> next_frame(ByteView input,
+                                                               std::uint32_t maximum_packet_size) {
   const auto header = read_header(input, maximum_packet_size);
   if (!header) {
     return fail(header.error());

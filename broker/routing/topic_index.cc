@@ -58,7 +58,8 @@ void TopicIndex::pattern(FilterId filter, std::string& out) const {
   tree_->pattern(node_of(filter), out);
 }
 
-void TopicIndex::match(TenantId tenant, mqtt::TopicName topic, std::vector<Match>& out) const {
+[[gnu::flatten]] void TopicIndex::match(TenantId tenant, mqtt::TopicName topic,
+                                        std::vector<Match>& out) const {
   for (const NodeIndex node : tree_->match(tenant, topic)) {
     for (const Entry entry : tree_->entries(node)) {
       out.push_back({Subscriber{entry.key}, std::bit_cast<SubscriptionBits>(entry.value)});

@@ -33,7 +33,7 @@ mqtt::PacketId SendWindow::add(const OutgoingMessage& outgoing) {
   return entry.packet_id;
 }
 
-AckOutcome SendWindow::puback(mqtt::PacketId id) {
+[[gnu::flatten]] AckOutcome SendWindow::puback(mqtt::PacketId id) {
   InFlight* entry = find(id);
   if (entry == nullptr) {
     return AckOutcome::kUnknown;
@@ -45,7 +45,7 @@ AckOutcome SendWindow::puback(mqtt::PacketId id) {
   return AckOutcome::kFinished;
 }
 
-AckOutcome SendWindow::pubrec(mqtt::PacketId id, bool error) {
+[[gnu::flatten]] AckOutcome SendWindow::pubrec(mqtt::PacketId id, bool error) {
   InFlight* entry = find(id);
   if (entry == nullptr) {
     return AckOutcome::kUnknown;
@@ -66,7 +66,7 @@ AckOutcome SendWindow::pubrec(mqtt::PacketId id, bool error) {
   return AckOutcome::kSendPubrel;
 }
 
-AckOutcome SendWindow::pubcomp(mqtt::PacketId id) {
+[[gnu::flatten]] AckOutcome SendWindow::pubcomp(mqtt::PacketId id) {
   InFlight* entry = find(id);
   if (entry == nullptr) {
     return AckOutcome::kUnknown;
@@ -98,8 +98,8 @@ InFlight* SendWindow::find(mqtt::PacketId id) {
 void SendWindow::release_message(InFlight& entry) {
   if (entry.message) {
     bytes_ -= entry.message->size_bytes();
+    entry.message = {};
   }
-  entry.message = {};
 }
 
 void SendWindow::finish(InFlight& entry) {

@@ -99,7 +99,8 @@ Outcome Delivery::cannot(const Connection& connection, mqtt::TopicName topic, Dr
   return drop(connection, topic, why);
 }
 
-Outcome Delivery::drop(const Connection& connection, mqtt::TopicName topic, DropReason why) {
+[[gnu::cold, gnu::noinline]] Outcome Delivery::drop(const Connection& connection,
+                                                    mqtt::TopicName topic, DropReason why) {
   probe_->message_dropped(why);
   if (probe_->traces() != nullptr) {
     probe_->traces()->note_drop({client_id_of(connection), connection.address, topic},
@@ -185,7 +186,8 @@ Outcome Delivery::deliver_at_most_once(Connection& connection, const Grant& gran
   return Outcome::kDone;
 }
 
-Outcome Delivery::queue(SessionSlot& slot, const Grant& grant, PublishLayouts& layouts) {
+[[gnu::noinline]] Outcome Delivery::queue(SessionSlot& slot, const Grant& grant,
+                                          PublishLayouts& layouts) {
   // E-076: a message with an expiry interval of 0 is never queued; it is sent at once or dropped.
   if (layouts.publish().message_expiry_interval == 0U) {
     return drop(*slot.connection, layouts.publish().topic, DropReason::kExpired);
@@ -234,7 +236,7 @@ void Delivery::queue_is_empty(SessionSlot& slot) {
   }
 }
 
-void Delivery::send_first(SessionSlot& slot, Instant now) {
+[[gnu::noinline]] void Delivery::send_first(SessionSlot& slot, Instant now) {
   session::Session& session = slot.session;
   Connection& connection = *slot.connection;
   const session::OutgoingMessage first = session.queue.pop();

@@ -27,7 +27,9 @@ void PublishLayouts::begin(const mqtt::Publish& publish, std::size_t receivers, 
   publish_ = &publish;
   received_ = received;
   share_ = receivers > 1 && publish.payload.size() >= kShareFrom;
-  message_ = {};
+  if (message_) {
+    message_ = {};
+  }
   for (Layout& layout : layouts_) {
     layout.ready = false;
     if (layout.shared) {
@@ -58,7 +60,8 @@ PublishLayouts::Layout& PublishLayouts::layout(mqtt::ProtocolVersion version, mq
 }
 
 // Runs once for all receivers. It is separate so that per-receiver code has no packet on its stack.
-void PublishLayouts::encode(Layout& layout, mqtt::ProtocolVersion version, mqtt::Qos qos) {
+[[gnu::noinline]] void PublishLayouts::encode(Layout& layout, mqtt::ProtocolVersion version,
+                                              mqtt::Qos qos) {
   layout.ready = true;
   mqtt::Publish packet = *publish_;
   packet.qos = qos;
@@ -110,8 +113,8 @@ void PublishLayouts::send(Wire& wire, Connection& to, const DeliveryFlags& flags
   send_rest(wire, to, layout, head_size);
 }
 
-void PublishLayouts::send_tailored(Wire& wire, Connection& to, const DeliveryFlags& flags,
-                                   Layout& layout) {
+[[gnu::noinline]] void PublishLayouts::send_tailored(Wire& wire, Connection& to,
+                                                     const DeliveryFlags& flags, Layout& layout) {
   const mqtt::TailoredPublish tailored(layout.bytes, flags.tailoring);
   head_.clear();
   tailored.append_head(static_cast<std::uint8_t>(low_half_of_first_byte(flags)), flags.packet_id,
@@ -120,8 +123,8 @@ void PublishLayouts::send_tailored(Wire& wire, Connection& to, const DeliveryFla
   send_rest(wire, to, layout, tailored.rest_offset());
 }
 
-void PublishLayouts::send_rest(Wire& wire, Connection& to, Layout& layout,
-                               std::size_t offset) const {
+[[gnu::noinline]] void PublishLayouts::send_rest(Wire& wire, Connection& to, Layout& layout,
+                                                 std::size_t offset) const {
   if (offset == layout.bytes.size()) {
     return;
   }

@@ -4,21 +4,20 @@
 
 namespace godwit::front {
 
-void Wire::send_ack(Connection& connection, mqtt::PacketType type, mqtt::PacketId id,
-                    mqtt::ReasonCode reason) {
+[[gnu::flatten]] void Wire::send_ack(Connection& connection, mqtt::PacketType type,
+                                     mqtt::PacketId id, mqtt::ReasonCode reason) {
   // Section 3.4.2.1: reason code and properties may be left out if the code is success. 3.x has
   // neither, so one form of four bytes serves every version.
   const auto first =
       static_cast<unsigned>(type) << 4U | (type == mqtt::PacketType::kPubrel ? 0x02U : 0U);
-  const std::array<std::byte, 5> packet{std::byte(first), std::byte{2}, std::byte(id.value() >> 8U),
-                                        std::byte(id.value() & 0xFFU), std::byte(reason)};
+  const auto high = std::byte(id.value() >> 8U);
+  const auto low = std::byte(id.value() & 0xFFU);
   if (reason == mqtt::ReasonCode::kSuccess || !mqtt::is_v5(connection.version)) {
-    append_packet(connection, ByteView(packet).first(4));
+    append_packet(connection, std::array{std::byte(first), std::byte{2}, high, low});
     return;
   }
-  std::array<std::byte, 5> with_reason = packet;
-  with_reason[1] = std::byte{3};
-  append_packet(connection, with_reason);
+  append_packet(connection,
+                std::array{std::byte(first), std::byte{3}, high, low, std::byte(reason)});
 }
 
 void Wire::grew(Connection& connection, std::size_t bytes) {

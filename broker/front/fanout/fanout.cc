@@ -52,8 +52,8 @@ const mqtt::Publish* Fanout::to_retain(const mqtt::Publish& publish, const Publi
   return &removal_;
 }
 
-records::Destinations Fanout::destinations(const mqtt::Publish& publish,
-                                           const PublishSource& source) {
+[[gnu::noinline]] records::Destinations Fanout::destinations(const mqtt::Publish& publish,
+                                                             const PublishSource& source) {
   needs_.forwarding.find(publish, source);
   receivers_.find(needs_.index, needs_.sessions, source.tenant, publish.topic,
                   {source.publisher, source.publisher_hash, needs_.settings});
@@ -75,7 +75,7 @@ records::Destinations Fanout::destinations(const mqtt::Publish& publish,
   return to;
 }
 
-bool Fanout::from_mail(const MailedPublish& mailed) {
+[[gnu::flatten]] bool Fanout::from_mail(const MailedPublish& mailed) {
   if (mailed.share) {
     needs_.members.take(mailed);
     return true;
@@ -128,8 +128,10 @@ bool Fanout::deliver_locally(const mqtt::Publish& publish, const PublishSource& 
   return true;
 }
 
-void Fanout::hand_to_others(const mqtt::Publish& publish, const mqtt::Publish* retained,
-                            const PublishSource& source, const records::GroupList& named) {
+[[gnu::noinline]] void Fanout::hand_to_others(const mqtt::Publish& publish,
+                                              const mqtt::Publish* retained,
+                                              const PublishSource& source,
+                                              const records::GroupList& named) {
   const bool retain_elsewhere = retained != nullptr && needs_.retained.keeps_itself(publish) &&
                                 !needs_.retained.is_home(source.tenant, publish.topic);
   if (needs_.forwarding.threads().empty() && !retain_elsewhere) {

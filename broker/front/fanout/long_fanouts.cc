@@ -7,19 +7,20 @@
 
 namespace godwit::front {
 
-void LongFanouts::add(Receivers& receivers, mqtt::MessageRef message, const FanoutTicket& ticket) {
+[[gnu::noinline]] void LongFanouts::add(Receivers& receivers, mqtt::MessageRef message,
+                                        const FanoutTicket& ticket) {
   waiting_.push_back({std::exchange(receivers, {}), std::move(message), ticket});
   probe_->fanout_sliced();
   probe_->waiting_fanouts_changed(waiting_.back().bytes());
 }
 
-bool LongFanouts::waits_for(mqtt::TopicName topic) const {
+[[gnu::noinline]] bool LongFanouts::waits_for(mqtt::TopicName topic) const {
   return std::any_of(waiting_.begin(), waiting_.end(), [&](const Waiting& waiting) {
     return waiting.message->topic().text() == topic.text();
   });
 }
 
-std::optional<FanoutTicket> LongFanouts::advance(Instant now) {
+[[gnu::flatten]] std::optional<FanoutTicket> LongFanouts::advance(Instant now) {
   if (waiting_.empty()) {
     return std::nullopt;
   }

@@ -6,7 +6,8 @@ using mqtt::PacketType;
 using mqtt::ReasonCode;
 using session::AckOutcome;
 
-void AckFlow::acknowledge(Connection& connection, const mqtt::Frame& frame, Instant now) {
+[[gnu::flatten]] void AckFlow::acknowledge(Connection& connection, const mqtt::Frame& frame,
+                                           Instant now) {
   const auto packet =
       mqtt::decode_publish_ack(frame, decode_context(connection, needs_.settings.limits.codec));
   if (!packet) {

@@ -23,7 +23,8 @@ ReasonCode check_offers(const Offers& offers, const mqtt::Publish& publish) {
 
 }  // namespace
 
-void PublishFlow::receive(Connection& connection, const mqtt::Frame& frame, Instant now) {
+[[gnu::flatten]] void PublishFlow::receive(Connection& connection, const mqtt::Frame& frame,
+                                           Instant now) {
   auto packet =
       mqtt::decode_publish(frame, decode_context(connection, needs_.settings.limits.codec));
   if (!packet) {
@@ -127,7 +128,8 @@ inline void PublishFlow::route(Connection& connection, const mqtt::Publish& publ
   }
 }
 
-ReasonCode PublishFlow::resolve_alias(Connection& connection, mqtt::Publish& packet) {
+[[gnu::noinline]] ReasonCode PublishFlow::resolve_alias(Connection& connection,
+                                                        mqtt::Publish& packet) {
   const session::SessionLimits& limits = needs_.settings.limits;
   // An alias is local to this connection: the forwarded message carries the topic (E-046).
   const std::uint16_t alias = std::exchange(packet.topic_alias, std::uint16_t{0});
@@ -194,7 +196,9 @@ bool PublishFlow::is_too_much_for_disk(const mqtt::Publish& publish) const {
          (shards.space_is_low != nullptr && shards.space_is_low->load(std::memory_order_relaxed));
 }
 
-void PublishFlow::refuse(Connection& connection, const mqtt::Publish& publish, ReasonCode reason) {
+[[gnu::cold, gnu::noinline]] void PublishFlow::refuse(Connection& connection,
+                                                      const mqtt::Publish& publish,
+                                                      ReasonCode reason) {
   needs_.probe.publish_refused();
   if (const session::Traces* traces = needs_.probe.traces()) {
     traces->note({client_id_of(connection), connection.address, publish.topic}, "refused", [&] {

@@ -45,6 +45,7 @@ ChunkSlab::Chunk* ChunkSlab::take() {
     return new Chunk;
   }
   Chunk* chunk = std::exchange(free_, free_->next);
+  __builtin_prefetch(free_);  // The next receiver of a fan-out takes that chunk.
   --free_count_;
   chunk->next = nullptr;
   return chunk;
@@ -63,7 +64,7 @@ void ChunkSlab::give(Chunk* chunk) {
   ++free_count_;
 }
 
-ChunkSlab::Chunk* WriteBuffer::grow(ChunkSlab& slab) {
+[[gnu::noinline]] ChunkSlab::Chunk* WriteBuffer::grow(ChunkSlab& slab) {
   ChunkSlab::Chunk* chunk = slab.take();
   if (tail_ == nullptr) {
     head_ = chunk;
@@ -88,14 +89,19 @@ std::byte* WriteBuffer::append(ChunkSlab& slab, ByteView bytes) {
     room = sizeof(chunk->data);
   }
   std::byte* const start = chunk->data + chunk->end;
-  const bool whole = bytes.size() <= room;
+  if (bytes.size() <= room) [[likely]] {
+    chunk->end += static_cast<std::uint32_t>(bytes.size());
+    // g++ can turn a memcpy of a bounded size into `rep movs`, which is slow for short packets.
+    std::memmove(start, bytes.data(), bytes.size());
+    return start;
+  }
   while (true) {
     const std::size_t part = std::min(room, bytes.size());
     std::memcpy(chunk->data + chunk->end, bytes.data(), part);
     chunk->end += static_cast<std::uint32_t>(part);
     bytes = bytes.subspan(part);
     if (bytes.empty()) {
-      return whole ? start : nullptr;
+      return nullptr;
     }
     chunk = grow(slab);
     room = sizeof(chunk->data);

@@ -92,8 +92,8 @@ void refuse_bad_value(Cursor& cursor, const PropertyRule& rule, const Property& 
 
 }  // namespace
 
-void check_properties(Cursor& list, PropertyPlace place, const DecodeContext& context,
-                      CheckedProperties& checked) {
+[[gnu::noinline]] void check_properties(Cursor& list, PropertyPlace place,
+                                        const DecodeContext& context, CheckedProperties& checked) {
   checked.view = PropertiesView::from_checked(list.unread());
   std::size_t user_properties = 0;
   std::size_t authentication_data_at = 0;

@@ -113,7 +113,8 @@ bool is_plain_topic_name(std::string_view text, const CodecLimits& limits) {
   return !text.empty() && text.size() < limits.topic_levels_max && is_plain(text);
 }
 
-std::optional<TopicFault> find_topic_name_fault(std::string_view text, const CodecLimits& limits) {
+[[gnu::noinline]] std::optional<TopicFault> find_topic_name_fault(std::string_view text,
+                                                                  const CodecLimits& limits) {
   if (is_plain_topic_name(text, limits)) {
     return std::nullopt;
   }

@@ -193,7 +193,8 @@ std::span<const NodeIndex> FilterTree::match(TenantId tenant, mqtt::TopicName to
   return walk_.hits;
 }
 
-void FilterTree::walk(TenantId tenant, mqtt::TopicName topic, Walk& scratch) const {
+[[gnu::noinline]] void FilterTree::walk(TenantId tenant, mqtt::TopicName topic,
+                                        Walk& scratch) const {
   scratch.hits.clear();
   scratch.fitting.clear();
   const NodeIndex root = literal_child(kAboveRoots, tenant.value());

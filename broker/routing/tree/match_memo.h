@@ -78,17 +78,21 @@ class MatchMemo {
       mixed = (mixed ^ word) * 0x9E3779B97F4A7C15U;
       mixed ^= mixed >> 32U;
     };
-    while (topic.size() >= sizeof(std::uint64_t)) {
-      std::uint64_t word = 0;
-      std::memcpy(&word, topic.data(), sizeof(word));
-      mix(word);
-      topic.remove_prefix(sizeof(word));
+    std::uint64_t word = 0;
+    if (topic.size() < sizeof(word)) {
+      for (const char byte : topic) {
+        word = word << 8U | static_cast<unsigned char>(byte);
+      }
+    } else {
+      const std::size_t last = topic.size() - sizeof(word);  // The last word may overlap another.
+      for (std::size_t at = 0; at < last; at += sizeof(word)) {
+        std::memcpy(&word, topic.data() + at, sizeof(word));
+        mix(word);
+      }
+      std::memcpy(&word, topic.data() + last, sizeof(word));
     }
-    std::uint64_t rest = 0;
-    for (const char byte : topic) {
-      rest = rest << 8U | static_cast<unsigned char>(byte);
-    }
-    mix(rest);
+    mix(word);
+    mix(0);  // The highest bytes of the last word need a second round to reach the low bits.
     return static_cast<std::size_t>(mixed % kPlaces);
   }
 

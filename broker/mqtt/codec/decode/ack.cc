@@ -40,7 +40,8 @@ ByteView read_reason_codes(Cursor& cursor, PacketType type, const DecodeContext&
 
 }  // namespace
 
-DecodeResult<PublishAck> decode_publish_ack(const Frame& frame, const DecodeContext& context) {
+[[gnu::flatten]] DecodeResult<PublishAck> decode_publish_ack(const Frame& frame,
+                                                             const DecodeContext& context) {
   DCHECK(frame.type >= PacketType::kPuback && frame.type <= PacketType::kPubcomp);
   DecodeResult<PublishAck> result{PublishAck{}};
   PublishAck& packet = *result;

@@ -41,7 +41,8 @@ TopicName read_published_topic(Cursor& cursor, const DecodeContext& context) {
 
 }  // namespace
 
-DecodeResult<Publish> decode_publish(const Frame& frame, const DecodeContext& context) {
+[[gnu::flatten]] DecodeResult<Publish> decode_publish(const Frame& frame,
+                                                      const DecodeContext& context) {
   DCHECK(frame.type == PacketType::kPublish);
   DecodeResult<Publish> result{Publish{}};
   Publish& packet = *result;
