@@ -7,7 +7,8 @@ add_room(rocksdb
           files/ballast.cc files/fatal.cc files/identity.cc files/lock_file.cc
           files/marker_file.cc files/space.cc files/synced_end.cc
     # Private, because they show RocksDB.
-    engine/engine.h engine/engine_log.h engine/engine_watch.h engine/reclaimer.h engine/rocks_reader.h
+    engine/engine.h engine/engine_counts.h engine/engine_log.h engine/engine_watch.h
+    engine/reclaimer.h engine/rocks_reader.h
   HEADERS node_directory.h
           engine/log_check.h engine/log_recovery.h engine/rocks_store.h engine/stats.h
           files/ballast.h files/fatal.h files/identity.h files/lock_file.h

@@ -9,6 +9,12 @@
 #include "cluster/replica/mutant.h"
 
 namespace godwit::replica {
+namespace {
+
+// The batch is reused up to this size. Otherwise it would keep the memory of its largest write.
+constexpr std::size_t kReusedBatchBytesMax = std::size_t{512} << 10U;
+
+}  // namespace
 
 bool wants_sync(std::span<const CommitWork> works) {
   return std::any_of(works.begin(), works.end(), [](const CommitWork& work) {
@@ -126,6 +132,9 @@ CycleReport CommitCycle::run(std::span<const CommitWork> works) {
     store_.write(batch_, report.synced && !planted(Mutant::kNeverSyncs) ? storage::Sync::kYes
                                                                         : storage::Sync::kNo);
     batch_.clear();
+  }
+  if (report.bytes > kReusedBatchBytesMax) {
+    batch_ = {};
   }
   // A term or vote is synced to the marker before it is used (P-13); the log position may lag.
   write_markers(new_hard_state ? storage::Sync::kYes : storage::Sync::kNo);

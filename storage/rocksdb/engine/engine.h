@@ -3,9 +3,9 @@
 #pragma once
 
 #include <rocksdb/db.h>
-#include <rocksdb/write_batch.h>
 
 #include <array>
+#include <cstdint>
 #include <memory>
 #include <string>
 
@@ -39,8 +39,8 @@ struct Engine {
   std::unique_ptr<rocksdb::DB> db;
   std::array<rocksdb::ColumnFamilyHandle*, kTables> tables{};
   rocksdb::ColumnFamilyHandle* unused = nullptr;  // The family "default", which RocksDB requires.
-  rocksdb::WriteBatch batch;                      // Reused by the writer to keep its memory.
-  bool may_use_hints = false;  // The writer sets this for a batch that removes no range.
+  bool may_use_hints = false;       // The writer sets this for a batch that removes no range.
+  std::uint64_t cache_lookups = 0;  // RocksStore::tidy saw this count at its last call.
 };
 
 // These functions build RocksDB's options; engine_options.cc gives the reasons. The first also

@@ -3,7 +3,6 @@
 #include <rocksdb/env.h>
 #include <rocksdb/filter_policy.h>
 #include <rocksdb/slice_transform.h>
-#include <rocksdb/statistics.h>
 #include <rocksdb/table.h>
 #include <rocksdb/utilities/table_properties_collectors.h>
 #include <rocksdb/write_buffer_manager.h>
@@ -12,6 +11,7 @@
 #include <cstdint>
 
 #include "storage/rocksdb/engine/engine.h"
+#include "storage/rocksdb/engine/engine_counts.h"
 
 namespace godwit::storage::rocks {
 namespace {
@@ -61,6 +61,8 @@ void set_size(rocksdb::DBOptions& options, const RowsOptions& wanted) {
   options.max_total_wal_size = wanted.log_bytes_max;
   // The number is limited, because each open file costs memory outside the budget.
   options.max_open_files = wanted.open_files_max;
+  // A start opens few files. The default of 16 threads leaves their stacks and arenas behind.
+  options.max_file_opening_threads = 1;
   // The whole MANIFEST is read at startup.
   options.max_manifest_file_size = std::uint64_t{4} << 20U;
   // One flush and one compaction share the machine with the threads that clients wait for.
@@ -82,8 +84,7 @@ rocksdb::DBOptions database_options(const RowsOptions& options, Engine& engine) 
   engine.log = std::make_shared<EngineLog>(options.log);
   engine.watch = std::make_shared<EngineWatch>(engine.fatal);
   engine.cache = rocksdb::NewLRUCache(options.memory_bytes);
-  engine.statistics = rocksdb::CreateDBStatistics();
-  engine.statistics->set_stats_level(rocksdb::StatsLevel::kExceptHistogramOrTimers);
+  engine.statistics = std::make_shared<EngineCounts>();
 
   rocksdb::DBOptions database;
   database.create_if_missing = false;
@@ -118,6 +119,8 @@ rocksdb::ColumnFamilyOptions family_options(const RowsOptions& options, const En
   rocksdb::ColumnFamilyOptions family;
   family.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
   family.write_buffer_size = options.memory_bytes / 8;
+  // A memtable takes a whole block for its first few rows, and the default is 1 MiB.
+  family.arena_block_size = std::min(family.write_buffer_size / 8, std::size_t{128} << 10U);
   // A compaction step needs space for its new tables before it deletes the old ones. Tables have an
   // eighth of the default size, so that a step fits into the reserve of a small disk.
   family.target_file_size_base = std::uint64_t{8} << 20U;

@@ -5,11 +5,13 @@
 #include <rocksdb/perf_level.h>
 #include <rocksdb/statistics.h>
 #include <rocksdb/transaction_log.h>
+#include <rocksdb/write_batch.h>
 // RocksDB 8 and later define the class Cache in a header of its own.
 #if __has_include(<rocksdb/advanced_cache.h>)
 #include <rocksdb/advanced_cache.h>
 #endif
 
+#include <algorithm>
 #include <compare>
 #include <utility>
 #include <vector>
@@ -25,6 +27,16 @@ namespace {
 constexpr std::uint64_t kTidyChangesLeast = 10'000;
 // The piece of a large payload takes about as much space as so many other rows.
 constexpr std::uint64_t kRowsPerPiece = 2'500;
+// The cache is in use if it has so many lookups between two calls of `tidy`.
+constexpr std::uint64_t kUsedCacheLookupsLeast = 100;
+// An unused cache of this size stays, so that rare reads of the same rows still find their blocks.
+constexpr std::size_t kUnusedCacheBytesMax = std::size_t{1} << 20U;
+// One call of `tidy` frees no more than this, because its thread also accepts clients.
+constexpr std::size_t kFreedCacheBytesMax = std::size_t{64} << 20U;
+// An idle memtable of this size stays, so that rare writes do not make a table each.
+constexpr std::uint64_t kIdleMemtableBytesMax = std::uint64_t{2} << 20U;
+// A batch of RocksDB begins with a sequence number and a count.
+constexpr std::size_t kBatchHeadBytes = 12;
 
 void add_change(const Engine& engine, const Change& change, rocksdb::WriteBatch& batch) {
   rocksdb::ColumnFamilyHandle* family = engine.family(change.table);
@@ -70,6 +82,45 @@ std::uint64_t log_file_bytes(const Engine& engine) {
 // A permanent failure ends the process through EngineWatch; any other can wait for the next call.
 void ignore_busy(const rocksdb::Status& /*status*/) {}
 
+void begin_flush(const Engine& engine, rocksdb::ColumnFamilyHandle* table) {
+  rocksdb::FlushOptions options;
+  options.wait = false;
+  options.allow_write_stall = true;  // Otherwise the call waits while compactions are behind.
+  ignore_busy(engine.db->Flush(options, table));
+}
+
+// All tables are flushed together, so that the write-ahead log is removed too.
+void flush_if_large(const Engine& engine) {
+  const auto is_large = [&](rocksdb::ColumnFamilyHandle* table) {
+    std::uint64_t bytes = 0;
+    engine.db->GetIntProperty(table, rocksdb::DB::Properties::kCurSizeActiveMemTable, &bytes);
+    return bytes > kIdleMemtableBytesMax;
+  };
+  if (std::ranges::any_of(engine.tables, is_large)) {
+    for (rocksdb::ColumnFamilyHandle* table : engine.tables) {
+      begin_flush(engine, table);
+    }
+  }
+}
+
+// A start and the check of each new table fill the cache with blocks that may never be read again.
+void shrink_unused_cache(Engine& engine) {
+  const std::uint64_t lookups = engine.statistics->getTickerCount(rocksdb::BLOCK_CACHE_HIT) +
+                                engine.statistics->getTickerCount(rocksdb::BLOCK_CACHE_MISS);
+  if (lookups - std::exchange(engine.cache_lookups, lookups) >= kUsedCacheLookupsLeast) {
+    return;
+  }
+  rocksdb::Cache& cache = *engine.cache;
+  const std::size_t used = cache.GetUsage();
+  if (used <= cache.GetPinnedUsage() + kUnusedCacheBytesMax) {
+    return;
+  }
+  // A lower capacity evicts the oldest blocks. The limit is not strict, so no read fails meanwhile.
+  const std::size_t capacity = cache.GetCapacity();
+  cache.SetCapacity(used - std::min(used, kFreedCacheBytesMax));
+  cache.SetCapacity(capacity);
+}
+
 }  // namespace
 
 RocksStore::RocksStore(std::unique_ptr<Engine> engine)
@@ -90,8 +141,8 @@ std::unique_ptr<Cursor> RocksStore::scan(Table table, KeyRange range) const {
 std::unique_ptr<Reader> RocksStore::snapshot() const { return read_snapshot(*engine_); }
 
 void RocksStore::write(const Batch& batch, Sync sync) {
-  rocksdb::WriteBatch& changes = engine_->batch;
-  changes.Clear();
+  // A reused batch would keep the memory of the largest write.
+  rocksdb::WriteBatch changes(kBatchHeadBytes + batch.size_bytes());
   batch.for_each([&](const Change& change) {
     add_change(*engine_, change, changes);
     if (change.table == Table::kPayload && change.kind == ChangeKind::kRemove) {
@@ -146,6 +197,7 @@ Stats RocksStore::stats() const {
 
 void RocksStore::tidy(bool is_urgent) {
   reclaimer_->look();
+  shrink_unused_cache(*engine_);
   const std::uint64_t now = engine_->db->GetLatestSequenceNumber();
   if (std::exchange(seen_, now) != now && !is_urgent) {
     flushed_ = false;
@@ -161,6 +213,10 @@ void RocksStore::tidy(bool is_urgent) {
   const std::uint64_t rows = sum_of(*engine_, keys) + pieces * kRowsPerPiece;
   const bool flushes = sum_of(*engine_, rocksdb::DB::Properties::kNumImmutableMemTable) > 0;
   if (changes < kTidyChangesLeast || changes < rows / 2 || flushes) {
+    // This flush is for memory, and first needs space on the disk.
+    if (!flushes && !is_urgent) {
+      flush_if_large(*engine_);
+    }
     return;
   }
   for (rocksdb::ColumnFamilyHandle* table : engine_->tables) {
@@ -168,10 +224,7 @@ void RocksStore::tidy(bool is_urgent) {
       ignore_busy(
           rocksdb::experimental::SuggestCompactRange(engine_->db.get(), table, nullptr, nullptr));
     } else {
-      rocksdb::FlushOptions options;
-      options.wait = false;
-      options.allow_write_stall = true;  // Otherwise the call waits while compactions are behind.
-      ignore_busy(engine_->db->Flush(options, table));
+      begin_flush(*engine_, table);
     }
   }
   tidied_ = flushed_ ? now : tidied_;

@@ -87,7 +87,7 @@ class RocksStore final : public Store {
   [[nodiscard]] Result<void, StorageError> verify_checksums() const;
   [[nodiscard]] Stats stats() const;
 
-  // Frees the space of removed rows. Only a compaction frees it, and an idle store runs none. Call
+  // Frees the space of removed rows, and the memory of idle memtables and of an unused cache. Call
   // this periodically: if much was written earlier and nothing since the last call, it starts a
   // flush, and at the next such call a compaction, in the background. With `is_urgent` (space is
   // low), it does not wait for the store to be idle. Always call it from the same thread.

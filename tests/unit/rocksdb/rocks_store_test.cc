@@ -245,6 +245,66 @@ TEST(RocksStore, gives_back_the_space_of_a_range_after_its_last_snapshot) {
   EXPECT_TRUE(rows.store().get(Table::kMessage, as_bytes(key_of(950))).value());
 }
 
+// The rows take 4 MB, and are too few for a compaction.
+void put_large_rows(Store& store) {
+  Batch batch;
+  for (std::size_t number = 0; number < 1'000; ++number) {
+    batch.put(Table::kQueue, as_bytes(key_of(number)), Bytes(4'000));
+  }
+  store.write(batch, Sync::kYes);
+}
+
+// Reads the first `count` rows, and returns how many bytes were not in the cache.
+std::uint64_t read_large_rows(const RocksStore& store, std::size_t count) {
+  const std::uint64_t before = store.stats().read_bytes;
+  for (std::size_t number = 0; number < count; ++number) {
+    EXPECT_EQ(store.get(Table::kQueue, as_bytes(key_of(number))).value(), Bytes(4'000));
+  }
+  return store.stats().read_bytes - before;
+}
+
+Stats after_tidy(RocksStore& store, bool is_urgent = false) {
+  store.tidy(is_urgent);
+  run_in_pool(rocksdb::Env::HIGH, std::packaged_task<void()>([] {})).wait();
+  return store.stats();
+}
+
+TEST(RocksStore, frees_its_cache_only_while_it_is_hardly_read) {
+  Rows rows;
+  put_large_rows(rows.store());
+  rows.reopen();
+  for (int round = 0; round < 2; ++round) {
+    read_large_rows(rows.store(), 1'000);
+    rows.store().tidy();
+    EXPECT_EQ(read_large_rows(rows.store(), 1'000), 0);
+    EXPECT_GT(after_tidy(rows.store()).block_cache_bytes, 4'000'000);
+    read_large_rows(rows.store(), 3);
+    EXPECT_LT(after_tidy(rows.store()).block_cache_bytes, 1'000'000);
+  }
+  EXPECT_GT(read_large_rows(rows.store(), 3), 0);
+  rows.store().tidy();
+  EXPECT_EQ(read_large_rows(rows.store(), 3), 0);
+}
+
+TEST(RocksStore, flushes_a_large_memtable_when_it_is_idle_and_has_space) {
+  Rows rows;
+  put_large_rows(rows.store());
+  rows.options().synced_end = rows.store().synced_end();
+  EXPECT_GT(after_tidy(rows.store()).memtable_bytes, 4'000'000);
+  EXPECT_GT(after_tidy(rows.store(), /*is_urgent=*/true).memtable_bytes, 4'000'000);
+  EXPECT_LT(after_tidy(rows.store()).memtable_bytes, 100'000);
+  rows.reopen();  // The mark names the log from before the flush.
+  EXPECT_FALSE(rows.recovery().dropped);
+  read_large_rows(rows.store(), 1'000);
+}
+
+TEST(RocksStore, writes_no_table_for_a_few_rows_when_it_is_idle) {
+  Rows rows;
+  put_rows(rows.store(), 0, 100, Sync::kNo);
+  rows.store().tidy();
+  EXPECT_EQ(after_tidy(rows.store()).table_file_bytes, 0);
+}
+
 TEST(RocksStore, closes_while_it_gives_back_space) {
   Rows rows;
   const Batch removal = fill_and_remove(rows);
