@@ -23,9 +23,12 @@ namespace godwit::net {
 
 // All streams of one thread share these buffers, so that no stream owns a buffer between turns.
 struct StreamBuffers {
-  explicit StreamBuffers(std::size_t scratch_bytes) : scratch(scratch_bytes) {}
+  explicit StreamBuffers(std::size_t scratch_bytes)
+      : scratch_memory(std::make_unique_for_overwrite<std::byte[]>(scratch_bytes)),
+        scratch(scratch_memory.get(), scratch_bytes) {}
 
-  std::vector<std::byte> scratch;
+  std::unique_ptr<std::byte[]> scratch_memory;  // It is not zeroed, so unused pages cost nothing.
+  std::span<std::byte> scratch;
   Bytes reply;
   Bytes encoded;
   Bytes between;  // Output of an inner layer, which is the input of the next outer layer.

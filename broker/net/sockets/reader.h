@@ -9,7 +9,8 @@
 #pragma once
 
 #include <cstddef>
-#include <vector>
+#include <memory>
+#include <span>
 
 #include "base/bytes.h"
 #include "base/telemetry/log.h"
@@ -33,7 +34,10 @@ class Reader {
     IoProbe& probe;
     const Log& log;
   };
-  Reader(const Needs& needs, std::size_t buffer_bytes) : needs_(needs), buffer_(buffer_bytes) {}
+  Reader(const Needs& needs, std::size_t buffer_bytes)
+      : needs_(needs),
+        memory_(std::make_unique_for_overwrite<std::byte[]>(buffer_bytes)),
+        buffer_(memory_.get(), buffer_bytes) {}
 
   // Reads once. Call it only while the front wants input from this connection. Lost connections are
   // reported to the closer. The clock is read again for the input, because the process may have
@@ -63,7 +67,8 @@ class Reader {
   void show_rest(front::ConnectionIndex index, front::Turn& turn);
 
   const Needs needs_;
-  std::vector<std::byte> buffer_;
+  std::unique_ptr<std::byte[]> memory_;  // It is not zeroed, so unused pages cost nothing.
+  std::span<std::byte> buffer_;
 };
 
 }  // namespace godwit::net

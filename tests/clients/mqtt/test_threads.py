@@ -1,5 +1,6 @@
 """Two I/O threads look like one from outside."""
 
+import pathlib
 import unittest
 
 from kit import mqtt_packets as mqtt, programs
@@ -103,6 +104,20 @@ class TwoThreads(BrokerTest):
         for subscriber in subscribers:
             code, lines = subscriber.end()
             self.assertEqual((code, sorted(lines)), (0, ["0", "1", "2"]))
+
+
+def memory_kib(broker, kind):
+    words = pathlib.Path(f"/proc/{broker.process.pid}/smaps_rollup").read_text().split()
+    return int(words[words.index(f"{kind}:") + 1])
+
+
+class IdleThreads(BrokerTest):
+    def test_take_no_memory_for_buffers_that_they_have_not_used(self):
+        few, many = (self.start_open_broker(flags=spread_over(count)) for count in (2, 18))
+        # Sanitizers and huge pages make unused memory resident.
+        if not many.sanitized() and memory_kib(many, "AnonHugePages") == 0:
+            each = (memory_kib(many, "Anonymous") - memory_kib(few, "Anonymous")) / 16
+            self.assertLess(each, 450)  # The two buffers of a thread have 512 KiB.
 
 
 if __name__ == "__main__":
