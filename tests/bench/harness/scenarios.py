@@ -3,7 +3,7 @@
 import dataclasses
 from collections.abc import Callable
 
-from bench.harness import clustered, durable, measure, storms, syscalls
+from bench.harness import clustered, durable, measure, resident, storms, syscalls
 
 PER_MESSAGE = "CPU µs per delivered message"
 ALL = ("smoke", "quick", "full")
@@ -199,6 +199,11 @@ SCENARIOS = (
          needs=("qos2", "qos2-wide")),
     kept("offline-1m", "a long queue of 64 B messages for one who is away", durable.queue,
          unit="Pss bytes per waiting message", rate_unit="fetched/s", needs=("kept",), once=True),
+    kept("retained-rest", "retained messages of 64 B with their store, after a rest",
+         resident.retained, unit="Rss bytes per retained message",
+         needs=("retained", "wildcards"), once=True),
+    kept("rest", "a node with its store, without clients", resident.empty, unit="Rss MB",
+         once=True),
     kept("start-1m", "start after a crash, with sessions and retained messages", durable.start,
          unit="s until it answers", rate_unit="sessions/s",
          needs=("kept", "many-sessions", "retained", "wildcards"), once=True),

@@ -19,6 +19,7 @@ class Depth:
     subscriptions: list
     wild: list
     retained: int
+    rest_seconds: float
     offline: list
     kept: int
     deaths: int
