@@ -12,6 +12,7 @@
 
 #include <grpcpp/server.h>
 #include <atomic>
+#include <functional>
 #include <future>
 #include <memory>
 #include <mutex>
@@ -76,6 +77,11 @@ class PeerThread final : public IncomingStream::Owner {
 
   // If this returns false, `send` is unchanged.
   [[nodiscard]] bool post(Send& send);
+  using Task = std::function<void()>;
+  [[nodiscard]] bool post(Task task) {
+    Mail mail(std::move(task));
+    return mailbox_.post(mail);
+  }
   void connect(Connect list) { static_cast<void>(mailbox_.post_always(std::move(list))); }
   // Closes all streams. The future is ready when they are over.
   [[nodiscard]] std::future<void> close();
@@ -84,7 +90,7 @@ class PeerThread final : public IncomingStream::Owner {
 
  private:
   struct Stop {};
-  using Mail = std::variant<Send, Connect, Stop>;
+  using Mail = std::variant<Send, Task, Connect, Stop>;
 
   // The peer threads tell each other these things, also while they stop.
   using Lent = std::unique_ptr<IncomingStream>;
@@ -102,6 +108,7 @@ class PeerThread final : public IncomingStream::Owner {
   void run();
   void take_mail();
   void take(Send& send);
+  static void take(const Task& task) { task(); }
   void take(Connect& list);
   void take(const Stop& stop);
   [[nodiscard]] bool may_know(const std::string& address) const;

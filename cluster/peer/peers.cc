@@ -88,6 +88,10 @@ bool Peers::send(NodeId to, StreamKind stream, SendToken token, Frames& frames) 
   return posted;
 }
 
+bool Peers::run_for(NodeId to, std::function<void()> task) {
+  return group_->threads[group_->seats.thread_of(to)]->post(std::move(task));
+}
+
 void Peers::stop() {
   if (std::exchange(stopped_, true)) {
     return;

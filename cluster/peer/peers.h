@@ -8,7 +8,7 @@
 // streams that others opened to it. One of `Settings::threads` threads serves all streams to and
 // from a node (ADR 0013).
 //
-// The application owns this object. Any thread may call connect(), renew() and send(); only the
+// The application owns this object. Any thread may call connect(), renew() and the Sender; only the
 // owner's thread calls the rest.
 #pragma once
 
@@ -62,6 +62,7 @@ class Peers final : public Sender {
   void connect(Members members);
 
   [[nodiscard]] bool send(NodeId to, StreamKind stream, SendToken token, Frames& frames) override;
+  [[nodiscard]] bool run_for(NodeId to, std::function<void()> task) override;
 
   // Closes all streams and reports the remaining outcomes. The Receiver is not called afterwards.
   void stop();

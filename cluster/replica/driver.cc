@@ -42,13 +42,16 @@ void Driver::add(raft::Identity identity, raft::Recovered recovered) {
                                                    .probe = ports_.probe},
                                        ports_.clock.now());
   Group& group = *groups_.emplace(identity.group, std::move(added)).first->second;
-  list_timers();
+  list_groups();
   touch(group);
 }
 
-void Driver::list_timers() {
+void Driver::list_groups() {
   timers_.clear();
+  by_id_.clear();
   for (const auto& [id, one] : groups_) {
+    by_id_.resize(id.value());
+    by_id_.push_back(one.get());
     one->timer = timers_.size();
     timers_.push_back({one->raft.next_deadline(), one.get()});
   }
@@ -57,22 +60,20 @@ void Driver::list_timers() {
 void Driver::remove(raft::GroupId group) {
   groups_.erase(group);
   std::erase(dirty_, group);
-  list_timers();
+  list_groups();
 }
 
 Group* Driver::group(raft::GroupId id) {
-  const auto found = groups_.find(id);
-  return found == groups_.end() ? nullptr : found->second.get();
+  return id.value() < by_id_.size() ? by_id_[id.value()] : nullptr;
 }
 
 const raft::Raft* Driver::find(raft::GroupId group) const {
-  const auto found = groups_.find(group);
-  return found == groups_.end() ? nullptr : &found->second->raft;
+  const Group* found = find_group(group);
+  return found == nullptr ? nullptr : &found->raft;
 }
 
 const Group* Driver::find_group(raft::GroupId group) const {
-  const auto found = groups_.find(group);
-  return found == groups_.end() ? nullptr : found->second.get();
+  return group.value() < by_id_.size() ? by_id_[group.value()] : nullptr;
 }
 
 std::optional<Instant> Driver::writes_since() const {
@@ -167,7 +168,7 @@ void Driver::delayed(NodeId node) {
   const Instant now = ports_.clock.now();
   for_each_replica_on(node, groups_,
                       [&](Group& one, raft::ReplicaId replica) { one.raft.delayed(replica, now); });
-  list_timers();
+  list_groups();
 }
 
 // --- requests ------------------------------------------------------------------------------------
@@ -248,7 +249,7 @@ void Driver::continue_turn() {
   // Groups that are touched from now on, or have work left over, wait for the next turn.
   std::vector<Group*> had_their_time;
   for (const raft::GroupId id : std::exchange(dirty_, {})) {
-    Group& one = *groups_.at(id);
+    Group& one = *group(id);
     one.dirty = false;
     const bool is_served = serve(one, gathered);
     timers_[one.timer].due = one.raft.next_deadline();

@@ -157,7 +157,7 @@ class Driver {
   [[nodiscard]] std::invoke_result_t<Request, raft::Raft&> ask(raft::GroupId group_id,
                                                                Request request);
   void touch(Group& group);
-  void list_timers();
+  void list_groups();
   void tick_due(Instant now);
   // Performs the group's pending actions. Returns false if the time ran out before it was served.
   bool serve(Group& group, Gathered& gathered);
@@ -179,6 +179,7 @@ class Driver {
   Ports ports_;
   DriverOptions options_;
   std::map<raft::GroupId, std::unique_ptr<Group>> groups_;
+  std::vector<Group*> by_id_;  // Each message looks its group up. The ids of a node are small.
   // Each group's next deadline as of its last service, so that a turn reads no group without work.
   struct Timer {
     Instant due;

@@ -44,7 +44,8 @@ NodePeers::NodePeers(const config::ClusterConfig& config, const Self& self, cons
       transport_({needs.receiver, clock_, metrics_, needs.sink},
                  {.shard_count = self.shard_count,
                   .seeds = self.plan.members,
-                  .snapshot_bytes_per_second = config.copy_bytes_per_second}) {}
+                  .snapshot_bytes_per_second = config.copy_bytes_per_second,
+                  .encodes_on_peer_threads = self.has_workers}) {}
 
 Result<std::unique_ptr<NodePeers>, Problems> NodePeers::listen(
     const config::ClusterConfig& config, const config::ClusterCertificate& certificate,

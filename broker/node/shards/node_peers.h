@@ -43,6 +43,7 @@ class NodePeers {
     std::string directory;  // The directory of the store; empty on an edge node.
     std::uint16_t shard_count = 0;
     shard_server::StoredProgress at_start;
+    bool has_workers = false;
   };
   // Starts to listen, but talks to no other node before `follow`. The error lists all problems.
   [[nodiscard]] static Result<std::unique_ptr<NodePeers>, Problems> listen(

@@ -288,7 +288,8 @@ Result<void, Problems> NodeShards::listen(const config::ClusterConfig& config,
                              .process = identity_.process.bytes,
                              .directory = disk != nullptr ? disk->directory() : "",
                              .shard_count = store_.shard_count(),
-                             .at_start = at_start_};
+                             .at_start = at_start_,
+                             .has_workers = shard_server_.workers().count() > 0};
   auto peers = NodePeers::listen(config, certificate, self, {*this, sink});
   if (!peers) {
     return fail(std::move(peers.error()));

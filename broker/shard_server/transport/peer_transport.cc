@@ -75,14 +75,15 @@ void PeerTransport::send(shard_server::ToPeers to_peers) {
       lost.insert(to);
     }
   }
-  for (const auto& [to, frame] : to_peers.frames) {
-    if (!send_frame(to, frame)) {
-      lost.insert(to);
-    }
+  std::map<NodeId, Output> outputs;
+  for (auto& [to, frame] : to_peers.frames) {
+    outputs[to].frame = std::move(frame);
   }
-  for (shard_server::BatchTo& peer_batch : to_peers.peer_batches) {
-    const NodeId to = peer_batch.to;
-    if (!send_peer_batch(std::move(peer_batch))) {
+  for (auto& [to, peer_batch] : to_peers.peer_batches) {
+    outputs[to].peer_batches.push_back(std::move(peer_batch));
+  }
+  for (auto& [to, output] : outputs) {
+    if (!(encodes_on_peer_threads_ ? pass_on(to, std::move(output)) : send_output(to, output))) {
       lost.insert(to);
     }
   }
@@ -96,6 +97,22 @@ void PeerTransport::send(shard_server::ToPeers to_peers) {
     }
   }
   tell_unreachable(lost, receiver_);
+}
+
+bool PeerTransport::pass_on(NodeId to, Output output) {
+  return sender_->run_for(to, [this, to, its = std::move(output)]() mutable {
+    if (!send_output(to, its)) {
+      tell_unreachable({to}, receiver_);
+    }
+  });
+}
+
+bool PeerTransport::send_output(NodeId to, Output& output) {
+  bool is_sent = send_frame(to, output.frame);
+  for (records::PeerBatch& peer_batch : output.peer_batches) {
+    is_sent = send_peer_batch({to, std::move(peer_batch)}) && is_sent;
+  }
+  return is_sent;
 }
 
 void PeerTransport::refuse(const ChunkFrom& chunk) {

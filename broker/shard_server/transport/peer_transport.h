@@ -32,6 +32,9 @@ struct TransportSettings {
   // The other node must write a chunk of a snapshot within this time.
   Duration chunk_deadline = std::chrono::minutes(1);
   std::size_t snapshot_bytes_per_second = SIZE_MAX;  // Limit for all snapshots together.
+  // The peer threads encode frames and peer batches. That costs a little more, but relieves the
+  // shard server's thread.
+  bool encodes_on_peer_threads = false;
 };
 
 class PeerTransport final : public peer::Receiver, private SnapshotSender::Way {
@@ -46,6 +49,7 @@ class PeerTransport final : public peer::Receiver, private SnapshotSender::Way {
   PeerTransport(const Ports& ports, const TransportSettings& settings)
       : receiver_(ports.receiver),
         shard_count_(settings.shard_count),
+        encodes_on_peer_threads_(settings.encodes_on_peer_threads),
         shape_{settings.seeds, settings.shard_count + 1U},
         probe_(ports.metrics),
         log_(ports.log),
@@ -83,7 +87,16 @@ class PeerTransport final : public peer::Receiver, private SnapshotSender::Way {
   void ended(const shard_server::SnapshotToSend& snapshot, bool arrived) override;
   void unreadable(const storage::StorageError& error) override;
 
+  // The frame and the peer batches of one turn for one node. Raft's window and the unread bytes of
+  // the peer session bound those that wait for a peer thread.
+  struct Output {
+    replica::Frame frame;
+    std::vector<records::PeerBatch> peer_batches;
+  };
+
   // Each of these returns false if the data is not sent.
+  [[nodiscard]] bool pass_on(NodeId to, Output output);
+  [[nodiscard]] bool send_output(NodeId to, Output& output);
   [[nodiscard]] bool post(NodeId to, peer::StreamKind stream, std::uint16_t kind, ByteView body);
   [[nodiscard]] bool send_call(NodeId to, ByteView body);
   [[nodiscard]] bool send_frame(NodeId to, const replica::Frame& frame);
@@ -106,6 +119,7 @@ class PeerTransport final : public peer::Receiver, private SnapshotSender::Way {
 
   PeerEventReceiver& receiver_;
   const std::uint16_t shard_count_;
+  const bool encodes_on_peer_threads_;
   const membership::Shape shape_;
   Probe probe_;
   const Log log_;

@@ -1,6 +1,8 @@
 // The port for sending on the streams.
 #pragma once
 
+#include <functional>
+
 #include "cluster/peer/flow/send_queue.h"
 #include "cluster/peer/wire/frame.h"
 
@@ -16,6 +18,9 @@ class Sender {
   // of a turn for one peer and stream in one call.
   [[nodiscard]] virtual bool send(NodeId to, StreamKind stream, SendToken token,
                                   Frames& frames) = 0;
+  // Runs `task` on the thread that sends to this node, after earlier tasks. Returns false if too
+  // many wait. The caller bounds their memory.
+  [[nodiscard]] virtual bool run_for(NodeId to, std::function<void()> task) = 0;
 };
 
 }  // namespace godwit::peer

@@ -20,6 +20,11 @@ class GuestsTest : public testing::Test, PeerEventReceiver, peer::Sender, Clock,
 
   GuestsTest() { there_.open(*this); }
 
+  bool run_for(NodeId /*to*/, std::function<void()> task) override {
+    task();
+    return true;
+  }
+
   // The other node sends something of every kind.
   void send_everything() {
     static_cast<peer::Receiver&>(there_).peer_up({.node = NodeId(1)}, peer::kMembershipLevel);

@@ -60,7 +60,8 @@ class Node final : PeerEventReceiver, Clock, Random, LogSink {
  public:
   explicit Node(std::uint8_t number)
       : id_(number),
-        transport_({*this, transport_clock_, transport_metrics_, *this}, {.shard_count = kShards}) {
+        transport_({*this, transport_clock_, transport_metrics_, *this},
+                   {.shard_count = kShards, .encodes_on_peer_threads = number > 1}) {
     auto started =
         peer::Peers::start(settings_of(number), {transport_, *this, *this, *this, peer_metrics_});
     if (!started) {
