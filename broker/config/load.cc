@@ -31,6 +31,15 @@ void read_file_settings(const std::string& file, std::vector<Setting>& settings,
   }
 }
 
+// Variables override the file, except for default_threads: the service of systemd sets that one for
+// everybody.
+void add_variables(const std::vector<Setting>& variables, std::vector<Setting>& settings) {
+  for (const Setting& variable : variables) {
+    settings.insert(variable.option == "default_threads" ? settings.begin() : settings.end(),
+                    variable);
+  }
+}
+
 // `--bind` replaces all plain listeners of the file and the environment.
 void drop_replaced_listeners(std::vector<Setting>& settings, const std::vector<Setting>& flags) {
   const bool replaced =
@@ -103,7 +112,7 @@ Result<LoadedConfig, Problems> load_config_with_origins(const ConfigSources& sou
   if (file.has_value()) {
     read_file_settings(*file, settings, problems);
   }
-  settings.insert(settings.end(), environment.settings.begin(), environment.settings.end());
+  add_variables(environment.settings, settings);
   drop_replaced_listeners(settings, sources.flags);
   settings.insert(settings.end(), sources.flags.begin(), sources.flags.end());
 

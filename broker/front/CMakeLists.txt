@@ -28,7 +28,7 @@ add_room(front
           state/topic_aliases.cc state/write_buffer.cc
   HEADERS dispatch.h front.h parts.h
           common/effects.h common/ids.h common/mutant.h common/offers.h common/probe.h
-          common/queue_rules.h common/settings.h common/weighing.h
+          common/memory_use.h common/queue_rules.h common/settings.h common/weighing.h
           connections/admission/admission.h connections/admission/admission_report.h
           connections/admission/admission_window.h connections/admission/patience.h
           connections/auth_flow.h connections/client_ids.h connections/connect_flow.h

@@ -11,6 +11,16 @@
 #include "broker/front/shards/message_bytes.h"
 
 namespace godwit::front {
+namespace {
+
+void publish_memory_use(const Front::Parts& parts) {
+  if (parts.settings.memory_use != nullptr) {
+    parts.settings.memory_use->publish(parts.settings.self,
+                                       parts.probe.memory_bytes(/*with_routes=*/false));
+  }
+}
+
+}  // namespace
 
 // NOLINTNEXTLINE(readability-function-size): a pure room gets each port from its owner.
 Front::Front(const FrontSettings& settings, const std::shared_ptr<const access::Policy>& policy,
@@ -227,6 +237,7 @@ void Front::know_retained(std::string_view bytes, std::chrono::milliseconds age,
   if (!is_over && parts_->retained_home.is_home(record.tenant, record.topic) &&
       !planted(Mutant::kRetainedUnknownAtStart)) {
     parts_->retained_home.load(record.tenant, to_publish(record, age), now);
+    publish_memory_use(*parts_);
   }
 }
 
@@ -353,7 +364,10 @@ void Front::take_dirty(std::vector<ConnectionIndex>& out) {
   }
 }
 
-Effects& Front::effects() { return parts_->wire.effects(); }
+Effects& Front::effects() {
+  publish_memory_use(*parts_);
+  return parts_->wire.effects();
+}
 std::vector<MailBatch>& Front::outgoing() { return parts_->mailroom.batches(); }
 records::ShardMail& Front::shard_mail() { return parts_->link.mail(); }
 const WriteBuffer& Front::write_buffer(ConnectionIndex index) const {

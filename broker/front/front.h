@@ -63,7 +63,8 @@ class Front {
   Front& operator=(const Front&) = delete;
 
   // Accepts a new peer. Its CONNECT deadline runs from `turn.now`, unless a handshake comes first.
-  // Returns nothing while the front stops; the caller then closes the socket.
+  // Returns nothing while the front stops; the caller then closes the socket. A gateway's socket is
+  // accepted even then, because a request that comes from another thread must get its answer.
   [[nodiscard]] std::optional<ConnectionIndex> accept(PeerInfo peer, Turn& turn);
 
   // Records the peer's identity from TLS or a load balancer, and restarts its CONNECT deadline from
@@ -149,6 +150,7 @@ class Front {
   // the outgoing batches with empty ones. `take_dirty` moves the connections whose write buffer has
   // grown since the last call to `out`, each once; `out` must be empty.
   void take_dirty(std::vector<ConnectionIndex>& out);
+  // This call ends a turn, so it also tells the other fronts how much memory this one holds.
   [[nodiscard]] Effects& effects();
   [[nodiscard]] std::vector<MailBatch>& outgoing();  // Indexed by thread; its own stays empty.
   // Returns the mail to the shards. The caller sends it after the mail to other fronts.

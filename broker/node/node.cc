@@ -59,6 +59,9 @@ front::FrontSettings front_settings(const config::Config& config, const HashKey&
   settings.client_events = config.mqtt.client_events;
   settings.milliseconds_since_1970 = [] { return os::SystemWallClock().milliseconds_since_1970(); };
   settings.memory_budget_bytes = config.limits.memory_budget_bytes;
+  if (config.io_threads > 1) {
+    settings.memory_use = std::make_shared<front::MemoryUse>(config.io_threads);
+  }
   return settings;
 }
 

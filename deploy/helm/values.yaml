@@ -290,6 +290,7 @@ resources:
 
 # Lets the threads that `config` does not set follow the CPU limit, or else the CPU request. Turn it
 # off for an image of version 0.1 whose tag does not begin with that version.
+# It has no effect with an `image.digest` but no `image.tag`.
 autoThreads: true
 
 probes:

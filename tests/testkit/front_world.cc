@@ -26,6 +26,8 @@ FrontWorld::FrontWorld(const WorldOptions& options)
   };
   const auto policy = options.policy != nullptr ? options.policy : access::Policy::allow_all();
   shards_ = std::make_unique<WorldShards>(options.process, options.thread_count, now_);
+  const auto memory_use =
+      options.thread_count > 1 ? std::make_shared<front::MemoryUse>(options.thread_count) : nullptr;
   for (std::uint16_t i = 0; i < options.thread_count; ++i) {
     const front::ShardSettings shards{
         .count = WorldShards::kCount,
@@ -47,7 +49,8 @@ FrontWorld::FrontWorld(const WorldOptions& options)
                                         .memory_budget_bytes = options.memory_budget_bytes,
                                         .logins = options.logins,
                                         .stages = {&clock_, options.spans, options.untraced_one_in},
-                                        .client_events = options.client_events};
+                                        .client_events = options.client_events,
+                                        .memory_use = memory_use};
     Thread& thread = threads_[i];
     thread.front = std::make_unique<front::Front>(settings, policy, random_, *thread.metrics,
                                                   Log(log_sink), now_);

@@ -36,7 +36,8 @@ constexpr std::array kGeneralRows = {
         .choices = "few auto",
         .help = "What `io_threads` and `shard_threads` are if they are not set. `few`: 1, but up "
                 "to 4 I/O threads under a CPU quota. `auto`: they follow the processors, see "
-                "`limits.md`. The chart and the service of systemd set it to `auto`.",
+                "`limits.md`. The chart and the service of systemd set it to `auto`. For this "
+                "option, the file wins over the variable.",
         .field = OPTION_FIELD(config.default_threads),
     },
     Option{

@@ -50,7 +50,7 @@ class Sizer {
     if (memory.has_value()) {
       fit_memory(*memory);
     }
-    if (!given_divided_limit(origins_)) {
+    if (!given_divided_limit(origins_) && !is_given(origins_, "limits.memory_budget_bytes")) {
       choose("io_threads", threads_for(config_.limits.memory_budget_bytes));
     }
   }
@@ -114,8 +114,8 @@ bool is_given(const Origins& origins, std::string_view name) {
 }
 
 std::optional<std::string_view> given_divided_limit(const Origins& origins) {
-  for (const std::string_view name : {"limits.memory_budget_bytes", "limits.retained_bytes_max",
-                                      "limits.retained_messages_max", "limits.handshakes_max"}) {
+  for (const std::string_view name :
+       {"limits.retained_bytes_max", "limits.retained_messages_max", "limits.handshakes_max"}) {
     if (is_given(origins, name)) {
       return name;
     }

@@ -15,7 +15,7 @@ namespace {
 // A node has one commit thread and one exchange, which cannot keep more threads of a kind busy.
 constexpr std::uint64_t kAutoThreadsMax = 8;
 constexpr std::uint16_t kChosenPeerThreadsMax = 4;
-constexpr std::uint64_t kIoThreadBudgetBytes = std::uint64_t{512} << 20U;
+constexpr std::uint64_t kIoThreadBudgetBytes = std::uint64_t{256} << 20U;
 constexpr std::uint64_t kShardThreadBudgetBytes = std::uint64_t{64} << 20U;
 constexpr std::string_view kAutoReason = "auto: ";
 
@@ -71,13 +71,12 @@ Lowest auto_threads(std::uint64_t wanted, const Lowest& granted) {
 Lowest auto_io_threads(const Config& config) {
   const Lowest granted = granted_processors(config);
   Lowest threads = auto_threads(granted.value / 2, granted);
-  // One full queue must not use up a thread's part of the budget.
-  const auto part =
-      std::max<std::uint64_t>(kIoThreadBudgetBytes, 2 * config.limits.session.queue_bytes_max);
-  threads.bound(config.limits.memory_budget_bytes / part,
-                fmt::format("each thread needs {} MiB of limits.memory_budget_bytes", part >> 20U));
+  // Each thread has buffers beside the budget, for which a small node has no room.
+  threads.bound(config.limits.memory_budget_bytes / kIoThreadBudgetBytes,
+                fmt::format("each thread needs {} MiB of limits.memory_budget_bytes",
+                            kIoThreadBudgetBytes >> 20U));
   if (config.storage.enabled || config.cluster.is_edge()) {
-    // A thread without a shard could not use its part of the limits of retained messages.
+    // A thread without a shard cannot see that the retained messages are near their limits.
     threads.bound(config.storage.shards, "there are no more shards");
   }
   return threads;

@@ -127,12 +127,12 @@ class FrontProbe {
     subscription_bytes_changed(bytes - std::exchange(route_bytes_shown_, bytes));
   }
 
-  [[nodiscard]] std::size_t memory_bytes() const {
+  [[nodiscard]] std::size_t memory_bytes(bool with_routes = true) const {
     return static_cast<std::size_t>(
                queued_bytes_->read() + in_flight_bytes_->read() + write_buffer_bytes_->read() +
                alias_bytes_->read() + retained_bytes_->read() + retained_read_bytes_->read() +
                subscription_bytes_->read() + waiting_fanout_bytes_->read() - route_bytes_shown_) +
-           (routes_ == nullptr ? 0 : routes_->bytes_per_reader());
+           (routes_ == nullptr || !with_routes ? 0 : routes_->bytes_per_reader());
   }
 
  private:

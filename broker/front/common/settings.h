@@ -14,6 +14,7 @@
 #include "base/telemetry/metrics.h"
 #include "broker/access/authentication/logins.h"
 #include "broker/access/bans.h"
+#include "broker/front/common/memory_use.h"
 #include "broker/front/common/offers.h"
 #include "broker/front/common/queue_rules.h"
 #include "broker/records/shard_mail.h"
@@ -109,10 +110,10 @@ struct FrontSettings {
   // If true, members at this node get what is published here for delivery at QoS 0, while they have
   // room. This is no ShareStrategy, because shards store those and it does not concern them.
   bool shares_local_first = false;
-  // These limits apply to the whole process; each front enforces its thread's share of them.
+  // These limits apply to the whole process; each front enforces the share of its shards.
   routing::RetainedLimits retained;
   // The budget for the queues, write buffers, retained messages and subscriptions of the whole
-  // process. A front that exceeds its share refuses CONNECT (0x89), refuses QoS 1 and 2 publishes
+  // process. A front that is over it refuses CONNECT (0x89), refuses QoS 1 and 2 publishes
   // and new subscriptions (0x97), and drops QoS 0 messages.
   std::size_t memory_budget_bytes = std::size_t{2} << 30U;
   // This object outlives the front. If it is null, every owner of a session can log in.
@@ -124,10 +125,21 @@ struct FrontSettings {
   bool client_events = false;  // If true, the front publishes below $SYS/clients/.
   // This port gives the time of client events.
   std::uint64_t (*milliseconds_since_1970)() = [] { return std::uint64_t{0}; };
+  // All fronts of a node have the same object. Without it, a front is held to its share.
+  std::shared_ptr<MemoryUse> memory_use = nullptr;
 
-  // Returns true if a front that uses this much memory exceeds its share of the budget.
+  // Returns true if a front that uses this much memory exceeds its equal share of the budget, and
+  // all fronts together exceed the budget. docs/internals/overload.md has the resulting bound.
   [[nodiscard]] bool is_over_budget(std::size_t bytes) const {
-    return bytes * thread_count > memory_budget_bytes;
+    if (bytes * thread_count <= memory_budget_bytes) [[likely]] {
+      return false;
+    }
+    if (memory_use == nullptr) {
+      return true;
+    }
+    // The fronts do not publish their parts of the routes, which change while a front sleeps.
+    const std::size_t routes = shards.routes->bytes_per_reader() * (thread_count - 1U);
+    return bytes + routes + memory_use->of_others(self) > memory_budget_bytes;
   }
 };
 

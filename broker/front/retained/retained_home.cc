@@ -22,9 +22,17 @@ constexpr std::size_t kNearMessagesMax = 10'000;
 constexpr std::size_t kNearBytesMin = std::size_t{1} << 20U;
 constexpr std::size_t kNearBytesMax = std::size_t{64} << 20U;
 
+// A front's share follows the shards whose home it is (records::home_of). A front without a shard
+// stores nothing. It counts one shard, or it would always be nearly full and slow its publishers.
 routing::RetainedLimits share_of(const FrontSettings& settings) {
-  return {.messages_max = settings.retained.messages_max / settings.thread_count,
-          .bytes_max = settings.retained.bytes_max / settings.thread_count};
+  if (settings.thread_count == 1) {
+    return settings.retained;
+  }
+  const std::size_t all = settings.shards.count;
+  const std::size_t extra = settings.self.value() < all % settings.thread_count ? 1 : 0;
+  const std::size_t own = std::max<std::size_t>(1, all / settings.thread_count + extra);
+  return {.messages_max = settings.retained.messages_max * own / all,
+          .bytes_max = settings.retained.bytes_max * own / all};
 }
 
 }  // namespace

@@ -34,6 +34,7 @@ class Door final : public gateway::Gateway {
     return context_.due.empty() ? next_sweep_ : Instant::min();
   }
   void stop() override {
+    is_stopping_ = true;
     std::ranges::for_each(connections_, [](auto& one) { one.second.stop(); });
   }
 
@@ -47,6 +48,7 @@ class Door final : public gateway::Gateway {
   std::unordered_map<std::uint32_t, Connection> connections_;  // The key is the front's index.
   const Connection::Router router_ = std::bind_front(&Door::route, this);
   Instant next_sweep_ = kNever;
+  bool is_stopping_ = false;
 };
 
 Result<Call, Problem> Door::call_of(const http::Head& head) const {
@@ -98,6 +100,10 @@ void Door::route(Connection& caller, const http::Head& head) {
 }
 
 void Door::serve(Connection& caller, const http::Request& request) {
+  // A request from another thread must not reach a local client that has not yet heard of the stop.
+  if (is_stopping_) {
+    return caller.refuse(problem_of(mqtt::ReasonCode::kServerShuttingDown));
+  }
   const std::string_view authorization = request.field("Authorization");
   if (const ThreadIndex home = home_of(caller, authorization, context_);
       home != context_.port.settings().self) {

@@ -10,7 +10,8 @@ pod.
 - {name: GODWIT_STORAGE__DIRECTORY, value: /data/node}
 - {name: GODWIT_HTTP__BIND, value: "*:9883"}
 {{- $knowsAuto := not (regexMatch `^v?0\.[12]\b` .Values.image.tag) }}
-{{- if and $knowsAuto (ne (toString .Values.autoThreads) "false") }}
+{{- $isUnknown := and .Values.image.digest (not .Values.image.tag) }}
+{{- if and .Values.autoThreads $knowsAuto (not $isUnknown) }}
 {{- include "godwit.threadEnvironment" . }}
 {{- end }}
 {{- include "godwit.listenerEnvironment" . }}

@@ -7,6 +7,7 @@
 #include "broker/config/load.h"
 #include "broker/config/print/show.h"
 #include "broker/config/sources/sizing.h"
+#include "tests/testkit/temporary_folder.h"
 
 namespace godwit::config {
 namespace {
@@ -49,8 +50,8 @@ TEST(AutoThreads, follow_processors_memory_and_settings) {
       {4, {}, "", {2, 1, 1}},
       {5, {}, "", {2, 2, 2}},
       {8, {}, "", {4, 3, 3}},
-      {16, {}, "", {4, 5, 4}},
-      {96, {}, "", {4, 8, 4}},
+      {16, {}, "", {8, 5, 4}},
+      {96, {}, "", {8, 8, 4}},
       {96, {.cpu_millicores = 100}, "", {1, 1, 1}},
       {96, {.cpu_millicores = 4999}, "", {2, 1, 1}},
       {96, {.memory_bytes = 1U << 30U}, "", {1, 3, 3}},
@@ -59,13 +60,15 @@ TEST(AutoThreads, follow_processors_memory_and_settings) {
       {2, {}, "auto_millicores_max = 6000", {1, 1, 1}},
       {96, {.cpu_millicores = 8000}, "auto_millicores_max = 500", {4, 1, 1}},
       {96, {}, "storage.shards = 2", {2, 2, 2}},
-      {96, {}, "storage.enabled = false", {4, 4, 4}},
-      {96, {}, "cluster.role = 'edge'", {4, 1, 1}},
+      {96, {}, "storage.enabled = false", {8, 8, 4}},
+      {96, {}, "cluster.role = 'edge'", {8, 1, 1}},
       {96, {}, "io_threads = 1\nshard_threads = 1", {1, 1, 1}},
-      {96, {}, "cluster.peer_threads = 1", {4, 8, 1}},
-      {96, {}, "limits.queue_bytes_max = '1 GiB'", {1, 8, 4}},
-      {96, {}, "limits.memory_budget_bytes = '16 GiB'", {1, 8, 4}},
-      {96, {}, "limits.memory_budget_bytes = '16 GiB'\nio_threads = 'auto'", {8, 8, 4}},
+      {96, {}, "cluster.peer_threads = 1", {8, 8, 1}},
+      {96, {}, "limits.queue_bytes_max = '1 GiB'", {8, 8, 4}},
+      {96, {}, "limits.memory_budget_bytes = '16 GiB'", {8, 8, 4}},
+      {96, {}, "limits.memory_budget_bytes = '1 GiB'", {4, 8, 4}},
+      {96, {}, "limits.handshakes_max = 100", {1, 8, 4}},
+      {96, {}, "limits.handshakes_max = 100\nio_threads = 'auto'", {8, 8, 4}},
   };
   for (const Case& one : cases) {
     SCOPED_TRACE(&one - cases.data());
@@ -87,12 +90,23 @@ TEST(AutoThreads, come_from_variables_and_flags_and_are_shown_as_numbers) {
   sources.environment = {"GODWIT_IO_THREADS=AUTO", "GODWIT_SHARD_THREADS=2"};
   read_assignment("shard_threads=auto", "--set", sources.flags, sources.problems);
   const LoadedConfig loaded = load_config_with_origins(sources).value();
-  EXPECT_THAT(thread_counts(loaded.config), ElementsAre(4, 5, 1));
-  EXPECT_THAT(loaded.config.thread_reasons.io, HasSubstr("512 MiB"));
+  EXPECT_THAT(thread_counts(loaded.config), ElementsAre(8, 5, 1));
+  EXPECT_THAT(loaded.config.thread_reasons.io, HasSubstr("16 of the processors"));
   EXPECT_THAT(loaded.config.thread_reasons.shard, HasSubstr("16 of the processors"));
   EXPECT_THAT(show_toml(loaded, Shown::kChanged), HasSubstr("shard_threads = 5  # --set (auto)\n"));
   EXPECT_THAT(show_json(loaded, Shown::kChanged),
               testing::AllOf(HasSubstr("\"value\": 5,"), HasSubstr("\"auto\": true")));
+}
+
+TEST(AutoThreads, of_the_variable_yield_to_the_file) {
+  ConfigSources sources{.file = std::nullopt, .profile = "development", .processors = 16};
+  sources.environment = {"GODWIT_DEFAULT_THREADS=auto"};
+  EXPECT_EQ(load_config(sources).value().io_threads, 8);
+  const testkit::TemporaryFolder folder;
+  sources.file = folder.write("g.toml", "default_threads = 'few'\n");
+  EXPECT_THAT(thread_counts(load_config(sources).value()), ElementsAre(1, 1, 1));
+  read_assignment("default_threads=auto", "--set", sources.flags, sources.problems);
+  EXPECT_EQ(load_config(sources).value().io_threads, 8);
 }
 
 TEST(AutoThreads, have_no_other_spelling_and_no_other_option) {

@@ -305,6 +305,33 @@ TEST(Backpressure, holds_nothing_of_a_client_that_has_gone) {
   testkit::expect_gauges_at_zero(world);
 }
 
+TEST(Backpressure, refuses_only_beyond_both_the_share_and_the_budget_of_the_node) {
+  FrontWorld world({.thread_count = 2, .memory_budget_bytes = 1'000'000});
+  TestClient& first = world.connect("first", ConnectSpec{}, 0);
+  TestClient& second = world.connect("second", ConnectSpec{}, 1);
+  ASSERT_EQ(world.front(0).connection_count(), 1U);
+  const auto hold = [](TestClient& client, const std::string& topic, std::size_t bytes) {
+    subscribe(client, topic);
+    client.stop_reading();
+    client.send(make_publish(topic, std::string(bytes, 'x')));
+  };
+  hold(first, "a", 800'000);
+  TestClient& beside_first = world.connect("p", ConnectSpec{}, 0);
+  TestClient& beside_second = world.connect("q", ConnectSpec{}, 1);
+  const auto answer = [](TestClient& client) {
+    client.send(make_publish("t", "x", Qos::kAtLeastOnce, 1));
+    return client.expect<mqtt::PublishAck>().reason_code;
+  };
+  EXPECT_EQ(answer(beside_first), ReasonCode::kSuccess);
+
+  hold(second, "b", 300'000);
+  EXPECT_EQ(answer(beside_first), ReasonCode::kQuotaExceeded);
+  EXPECT_EQ(answer(beside_second), ReasonCode::kSuccess);
+
+  second.go_on_reading();
+  EXPECT_EQ(answer(beside_first), ReasonCode::kSuccess);
+}
+
 // Long filters use memory too. A session may still change its existing subscriptions.
 TEST(Backpressure, refuses_new_subscriptions_over_the_memory_budget) {
   WorldOptions options;

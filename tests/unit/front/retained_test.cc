@@ -146,6 +146,17 @@ TEST(Retained, is_refused_by_the_home_of_its_topic) {
   EXPECT_EQ(kept(world, "#"), taken);
 }
 
+// The first thread is the home of two of the three shards, and so of about 340 of these topics.
+TEST(Retained, has_limits_that_follow_the_shards_of_its_home) {
+  FrontWorld world({.thread_count = 2, .retained = {.messages_max = 600}});
+  TestClient& publisher = world.connect("publisher", ConnectSpec{});
+  for (int number = 0; number < 510; ++number) {
+    publisher.send(make_publish(std::to_string(number), "x", Qos::kAtLeastOnce, 1, true));
+    ASSERT_EQ(publisher.expect<mqtt::PublishAck>().reason_code, mqtt::ReasonCode::kSuccess)
+        << number;
+  }
+}
+
 // No client is left that could be told of a refusal.
 TEST(Retained, has_a_place_if_it_is_a_will) {
   FrontWorld world({.retained = {.messages_max = 1}});

@@ -66,6 +66,7 @@ BrokerLoop::BrokerLoop(const LoopOptions& options)
   std::vector<IoMailbox*> mailboxes;
   gateway::GatewaySettings gateways;
   gateways.makers[gateway::GatewayId::kHttp] = door::door_with({.origins = {{}}});
+  const auto memory_use = std::make_shared<front::MemoryUse>(options.threads);
   for (std::uint16_t i = 0; i < options.threads; ++i) {
     Thread& thread = threads_[i];
     thread.metrics = std::make_unique<MetricSheet>();
@@ -74,6 +75,7 @@ BrokerLoop::BrokerLoop(const LoopOptions& options)
     front_settings.thread_count = options.threads;
     front_settings.limits = options.limits;
     front_settings.memory_budget_bytes = options.memory_budget_bytes;
+    front_settings.memory_use = memory_use;
     front_settings.turn = options.turn;
     front_settings.shards = {
         .count = testkit::WorldShards::kCount, .node = NodeId(1), .routes = &shards_.routes()};

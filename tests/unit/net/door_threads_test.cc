@@ -146,6 +146,25 @@ TEST(DoorThreadsAlone, a_request_that_moves_during_the_stop_gets_the_reason) {
   EXPECT_TRUE(late.sees("503 Service") && late.sees("server_shutting_down"));
 }
 
+TEST(DoorThreadsAlone, a_request_that_arrives_in_the_turn_of_the_stop_is_not_begun) {
+  BrokerLoop loop({.threads = 2});
+  HttpPeer at_home(loop, door_head("POST /v1/topics/t"));
+  ASSERT_TRUE(at_home.sees("200 OK"));
+  const std::size_t home = loop.front(0).connection_count() > 0 ? 0 : 1;
+  HttpPeer at_second(loop);
+  HttpPeer at_first(loop);
+  HttpPeer& late = home == 0 ? at_second : at_first;
+  const std::int64_t moves = loop.metric("godwit_door_moves_total");
+  loop.thread(home).begin_stop();
+  late.send_without_turn(door_head("POST /v1/topics/t"));
+  for (int turn = 0; turn < 1'000 && loop.metric("godwit_door_moves_total") == moves; ++turn) {
+    loop.turn(1 - home);
+  }
+  ASSERT_EQ(loop.metric("godwit_door_moves_total"), moves + 1);
+  EXPECT_TRUE(late.sees("503 Service") && late.sees("server_shutting_down"));
+  EXPECT_EQ(loop.metric("godwit_door_requests_total"), 1);
+}
+
 TEST(DoorThreadsAlone, copies_of_a_count_share_its_limit) {
   const std::vector<gateway::NodeCount> copies(2, gateway::NodeCount());
   EXPECT_TRUE(copies[0].take_one_of(1));

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <gtest/gtest.h>
+#include <sys/socket.h>
 
 #include <string>
 #include <string_view>
@@ -30,6 +31,10 @@ class HttpPeer {
     client_.send(as_bytes(text));
     loop_.turn();
     loop_.turn();
+  }
+  void send_without_turn(std::string_view text) {
+    ASSERT_EQ(::send(client_.peer().descriptor(), text.data(), text.size(), MSG_NOSIGNAL),
+              std::ssize(text));
   }
   // Waits for the text, and consumes everything up to its end.
   testing::AssertionResult sees(std::string_view text) {
