@@ -199,27 +199,25 @@ bool Raft::has_ready() const {
 }
 
 Ready Raft::ready(Apply apply) {
+  Ready ready;
+  if (apply == Apply::kOnly) {
+    if (told_role_ == role()) {
+      ready.committed = self_.log.take_committed(self_.options.apply_bytes_max);
+    }
+    if (leader() == nullptr || !leader()->wants_flush()) {  // A flush may still need the entries.
+      self_.log.trim(self_.options.log_cache_bytes_max);
+    }
+    return ready;
+  }
   if (auto* leading = std::get_if<Leader>(&role_); leading != nullptr && leading->wants_flush()) {
     follow(leading->flush(self_));
   }
-  Ready ready;
   if (told_role_ != role()) {
     told_role_ = role();
     ready.role = told_role_;
   }
   self_.take_output(ready, apply);
   return ready;
-}
-
-std::vector<Entry> Raft::take_committed() {
-  if (told_role_ != role()) {
-    return {};
-  }
-  std::vector<Entry> committed = self_.log.take_committed(self_.options.apply_bytes_max);
-  if (leader() == nullptr || !leader()->wants_flush()) {  // A flush may still need them.
-    self_.log.trim(self_.options.log_cache_bytes_max);
-  }
-  return committed;
 }
 
 RoleChange Raft::role() const {

@@ -89,11 +89,9 @@ class Raft {
   // --- output ----------------------------------------------------------------------------------
 
   [[nodiscard]] bool has_ready() const;
-  // With Apply::kLater the committed entries stay for a later call.
+  // With Apply::kLater the committed entries stay for a later call. With kOnly all else stays, and
+  // so do they while a new role is not reported; that call uses neither probe nor random numbers.
   [[nodiscard]] Ready ready(Apply apply = Apply::kNow);
-  // Returns what `ready` would return as committed, unless a new role has to be reported first. It
-  // uses neither the probe nor the random numbers.
-  [[nodiscard]] std::vector<Entry> take_committed();
 
   // --- queries ---------------------------------------------------------------------------------
 

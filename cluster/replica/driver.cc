@@ -23,6 +23,12 @@ void for_each_replica_on(NodeId node, const auto& groups, const auto& visit) {
   }
 }
 
+void answer_reads(Group& group, Observer& observer) {
+  while (const auto token = group.take_read()) {
+    observer.read_ready(group.id, *token);
+  }
+}
+
 }  // namespace
 
 Driver::Driver(const Ports& ports, const DriverOptions& options)
@@ -213,7 +219,12 @@ Result<void, raft::ProposeError> Driver::transfer_leadership(raft::GroupId group
 
 Duration Driver::begin_turn() {
   const Instant now = ports_.clock.now();
-  tick_due(now);
+  for (const auto& [due, one] : timers_) {
+    if (now >= due && now >= one->raft.next_deadline()) {
+      one->raft.tick(now);
+      touch(*one);
+    }
+  }
   if (now >= next_house_keeping_) {
     next_house_keeping_ = now + kIdleHouseKeepingInterval;
     keep_house();
@@ -233,7 +244,7 @@ void Driver::apply_early(raft::GroupId group_id, EntryReceiver& receiver, Instan
       return;
     }
     const raft::LogIndex before = log.applied();
-    const std::vector<raft::Entry> committed = one.raft.take_committed();
+    const std::vector<raft::Entry> committed = one.raft.ready(raft::Apply::kOnly).committed;
     if (committed.empty()) {
       return;
     }
@@ -277,7 +288,7 @@ bool Driver::serve(Group& group, Gathered& gathered) {
   const raft::Log& log = group.raft.log();
   bool has_begun = std::exchange(group.has_begun, false);
   if (has_begun) {
-    answer_reads(group);
+    answer_reads(group, ports_.observer);
   }
   for (std::size_t done = 0; group.raft.has_ready(); ++done) {
     const bool must_apply =
@@ -297,15 +308,6 @@ bool Driver::serve(Group& group, Gathered& gathered) {
   return true;
 }
 
-void Driver::tick_due(Instant now) {
-  for (const auto& [due, one] : timers_) {
-    if (now >= due && now >= one->raft.next_deadline()) {
-      one->raft.tick(now);
-      touch(*one);
-    }
-  }
-}
-
 void Driver::perform(Group& group, raft::Ready ready, Gathered& gathered) {
   if (ready.role) {
     ports_.observer.role_changed(group.id, *ready.role);
@@ -323,7 +325,7 @@ void Driver::perform(Group& group, raft::Ready ready, Gathered& gathered) {
   for (const raft::ReadState& read : ready.reads) {
     group.await_read(read);
   }
-  answer_reads(group);
+  answer_reads(group, ports_.observer);
   for (const raft::ReadToken token : ready.lost_reads) {
     ports_.observer.read_lost(group.id, token);
   }
@@ -378,12 +380,6 @@ bool Driver::send_snapshot(Group& group, raft::ReplicaId to, NodeId node) {
   ports_.transport.send_snapshot(
       node, {group.id, group.replica, to, group.raft.term(), *std::move(snapshot)});
   return true;
-}
-
-void Driver::answer_reads(Group& group) {
-  while (const auto token = group.take_read()) {
-    ports_.observer.read_ready(group.id, *token);
-  }
 }
 
 void Driver::hand_over(Gathered gathered) {

@@ -158,7 +158,6 @@ class Driver {
                                                                Request request);
   void touch(Group& group);
   void list_groups();
-  void tick_due(Instant now);
   // Performs the group's pending actions. Returns false if the time ran out before it was served.
   bool serve(Group& group, Gathered& gathered);
   // Performs the actions in one Ready of a group.
@@ -169,7 +168,6 @@ class Driver {
   void send_snapshots();
   // Returns false if there is nothing to send.
   bool send_snapshot(Group& group, raft::ReplicaId to, NodeId node);
-  void answer_reads(Group& group);
   void hand_over(Gathered gathered);
   // Updates end markers and compacts logs. Runs at most kMarkInterval after each write.
   void keep_house();

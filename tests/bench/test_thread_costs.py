@@ -12,7 +12,7 @@ def node(exchange, *workers):
 
 def verdicts(*nodes):
     lines = report({EARLIER: [{SUM: 10}], ONE: [{SUM: 9}], FOUR: [{SUM: 11} | shares_of(list(nodes))]})
-    return [line.split("|")[-2].strip() for line in lines[-7:-3]]
+    return [line.split("|")[-2].strip() for line in lines[-8:-4]]
 
 
 class Verdicts(unittest.TestCase):

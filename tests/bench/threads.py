@@ -34,6 +34,7 @@ OWN_ROWS = ("io-", "shard-", "peers", "commit")
 EXCHANGE, OTHERS, SUM, RATE = "io-0 as the exchange", "other threads", "all threads", "messages a second"
 SHARES = {"busiest": ("The busiest worker, of the workers' time", 0.30),
           "exchange": ("The exchange, of the node's time", 0.15),
+          "exchanges": ("The three exchanges, of the three nodes' time", None),
           "first": ("All of io-0 with its clients, of the node's time", None)}
 MULTIPLE_MAX = 1.3
 STARTED_AHEAD = 2
@@ -72,6 +73,7 @@ def shares_of(spent: list[collections.Counter]) -> Figures:
     shares = {"first": max(one["io-0"] / one[SUM] for one in spent)}
     if all(one[EXCHANGE] for one in spent):
         shares["exchange"] = max(one[EXCHANGE] / one[SUM] for one in spent)
+        shares["exchanges"] = sum(one[EXCHANGE] for one in spent) / sum(one[SUM] for one in spent)
     workers = [[one[name] for name in WORKERS] for one in spent]
     if all(map(sum, workers)):
         shares["busiest"] = max(max(its) / sum(its) for its in workers)
@@ -121,7 +123,7 @@ def report(found: figures.Rounds) -> list[str]:
                                  [one[SUM] / other[SUM] for one, other in zip(found[name], found[base])]))
     lines += [verdict(title, most, medians[FOUR].get(name), [one[name] for one in found[FOUR] if name in one])
               for name, (title, most) in SHARES.items()]
-    return [*lines, "", "The last three are shares with four workers, each at the node where it is highest."]
+    return [*lines, "", "The last four are shares with four workers. That of a node is the highest of the three."]
 
 
 def main() -> int:

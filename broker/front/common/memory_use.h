@@ -23,7 +23,7 @@ class MemoryUse {
     }
   }
 
-  // This function stays out of line, because only a front beyond its share calls it.
+  // This function stays out of line, because only a front with much memory calls it.
   [[nodiscard, gnu::noinline]] std::size_t of_others(ThreadIndex self) const {
     std::size_t sum = 0;
     for (std::size_t thread = 0; thread < lines_.size(); ++thread) {

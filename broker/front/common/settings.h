@@ -128,14 +128,15 @@ struct FrontSettings {
   // All fronts of a node have the same object. Without it, a front is held to its share.
   std::shared_ptr<MemoryUse> memory_use = nullptr;
 
-  // Returns true if a front that uses this much memory exceeds its equal share of the budget, and
-  // all fronts together exceed the budget. docs/internals/overload.md has the resulting bound.
+  // Returns true if a front that uses this much memory exceeds an eighth of its share of the
+  // budget, and all fronts together exceed the budget. docs/internals/overload.md has the resulting
+  // bound.
   [[nodiscard]] bool is_over_budget(std::size_t bytes) const {
-    if (bytes * thread_count <= memory_budget_bytes) [[likely]] {
+    if (8 * bytes * thread_count <= memory_budget_bytes) [[likely]] {
       return false;
     }
     if (memory_use == nullptr) {
-      return true;
+      return bytes * thread_count > memory_budget_bytes;
     }
     // The fronts do not publish their parts of the routes, which change while a front sleeps.
     const std::size_t routes = shards.routes->bytes_per_reader() * (thread_count - 1U);

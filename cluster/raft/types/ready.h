@@ -69,7 +69,7 @@ struct RoleChange {
   friend bool operator==(const RoleChange&, const RoleChange&) = default;
 };
 
-enum class Apply : std::uint8_t { kNow, kLater };
+enum class Apply : std::uint8_t { kNow, kLater, kOnly };
 
 struct Ready {
   std::optional<RoleChange> role;  // The last change, if any.

@@ -305,7 +305,7 @@ TEST(Backpressure, holds_nothing_of_a_client_that_has_gone) {
   testkit::expect_gauges_at_zero(world);
 }
 
-TEST(Backpressure, refuses_only_beyond_both_the_share_and_the_budget_of_the_node) {
+TEST(Backpressure, applies_the_budget_of_the_node_to_every_front_that_holds_much) {
   FrontWorld world({.thread_count = 2, .memory_budget_bytes = 1'000'000});
   TestClient& first = world.connect("first", ConnectSpec{}, 0);
   TestClient& second = world.connect("second", ConnectSpec{}, 1);
@@ -326,7 +326,7 @@ TEST(Backpressure, refuses_only_beyond_both_the_share_and_the_budget_of_the_node
 
   hold(second, "b", 300'000);
   EXPECT_EQ(answer(beside_first), ReasonCode::kQuotaExceeded);
-  EXPECT_EQ(answer(beside_second), ReasonCode::kSuccess);
+  EXPECT_EQ(answer(beside_second), ReasonCode::kQuotaExceeded);
 
   second.go_on_reading();
   EXPECT_EQ(answer(beside_first), ReasonCode::kSuccess);
