@@ -138,7 +138,7 @@ void PeerThread::take_mail() {
   mailbox_.drain(mail_);
   bell_pending_ = stopping_ && !mail_.empty();
   for (Mail& one : mail_) {
-    std::visit([this](auto& mail) { take(mail); }, one);
+    std::visit([this](auto& mail) { this->take(mail); }, one);
   }
   mail_.clear();
 }

@@ -40,6 +40,6 @@ def table(measured: Shares) -> list[str]:
             f"- {MESSAGES_A_SECOND:,} messages a second of {PAYLOAD_BYTES} bytes at QoS 1, each to one receiver;",
             f"- {EDGE_NODES} edge nodes and {STORAGE_NODES} storage nodes with even shares;",
             "- that a session and a message cost the cluster what they cost here, although more nodes make batches smaller;",
-            "- that a node can use the cores that it needs, although one thread serves all its shards.", "",
+            "- that a node can use the cores that it needs, although its exchange and its commit thread are one each.", "",
             line(["What", "Calculation", "A node"]), line(["---", "---", "---:"]),
             *(line([what, how, f"{number(result)} {unit}"]) for what, how, result, unit in rows)]
