@@ -5,6 +5,7 @@
 
 #include <absl/synchronization/mutex.h>
 #include <dlfcn.h>
+#include <grpc/grpc.h>
 #include <grpc/slice.h>
 #include <pthread.h>
 
@@ -123,6 +124,26 @@ grpc_slice grpc_slice_new_with_user_data(void* bytes, std::size_t size, void (*d
                                          void* owner) {
   static auto* const make = replaced<decltype(grpc_slice_new_with_user_data)>();
   return make(bytes, size, Callback::run, new Callback(owner, destroy));
+}
+
+// --- the operations of a call --------------------------------------------------------------------
+
+// One peer thread may start an operation, and another take its completion. The queue has no lock.
+grpc_call_error grpc_call_start_batch(grpc_call* call, const grpc_op* operations, std::size_t count,
+                                      void* tag, void* reserved) {
+  static auto* const start = replaced<decltype(grpc_call_start_batch)>();
+  __tsan_release(tag);
+  return start(call, operations, count, tag, reserved);
+}
+
+grpc_event grpc_completion_queue_next(grpc_completion_queue* queue, gpr_timespec deadline,
+                                      void* reserved) {
+  static auto* const next = replaced<decltype(grpc_completion_queue_next)>();
+  const grpc_event event = next(queue, deadline, reserved);
+  if (event.type == GRPC_OP_COMPLETE) {
+    __tsan_acquire(event.tag);
+  }
+  return event;
 }
 
 // --- the locks of RocksDB ------------------------------------------------------------------------
