@@ -29,7 +29,7 @@
 
 namespace godwit::peer {
 
-class PeerThread;
+class PeerThread;  // NOLINT(cppcoreguidelines-virtual-class-destructor): the class is final.
 
 // A ThreadGroup holds the peer threads and what they share. It is complete before they start.
 struct ThreadGroup {
