@@ -113,7 +113,7 @@ SUB_ROOMS = {
     "broker/mqtt/codec": "decode encode",
     "broker/net": "layers sockets client io accept server",
     "broker/net/layers": "tls websocket",
-    "broker/node": "process store shards status admin",
+    "broker/node": "process listeners store shards status admin",
     "broker/node/shards": "workers backup",
     "broker/records": "protobuf commands peers rows",
     "broker/routing": "fingerprints retained tree",

@@ -39,7 +39,7 @@ struct TlsCertificateConfig {
   std::string key_password;  // Secret. Empty: the key is not encrypted.
 };
 
-// The TLS settings of `listener.tls`, `listener.wss` and `listener.https`.
+// The TLS settings of a listener with TLS or DTLS.
 struct TlsListenerConfig {
   TlsCertificateConfig certificate;
   TlsVersion minimum_version = TlsVersion::k1_2;
@@ -47,6 +47,7 @@ struct TlsListenerConfig {
   std::string client_ca_file;
   std::string crl_file;  // Empty: no certificate is revoked.
   CertificateIdentity identity = CertificateIdentity::kNone;
+  std::string psk_file = {};  // Empty: no client has a pre-shared key.
 };
 
 // The WebSocket settings of `listener.ws` and `listener.wss`.
@@ -64,6 +65,7 @@ struct ListenerConfig {
   TlsListenerConfig tls = {};
   WebSocketConfig websocket = {};
   std::string door_origins = {};  // Separated by blanks. Empty allows no foreign origin.
+  bool verify_addresses = true;  // Plain CoAP asks for the Echo option.
 };
 
 // The default plain listener exists only if no source of settings names a listener for MQTT.
@@ -74,6 +76,27 @@ struct ListenersConfig {
   std::vector<ListenerConfig> wss = {};
   std::vector<ListenerConfig> http = {};
   std::vector<ListenerConfig> https = {};
+  std::vector<ListenerConfig> coap = {};
+  std::vector<ListenerConfig> coaps = {};
+  std::vector<ListenerConfig> amqp = {};
+  std::vector<ListenerConfig> amqps = {};
+};
+
+struct CoapConfig {
+  std::uint32_t devices_max = 100'000;
+  std::uint32_t dtls_peers_max = 10'000;
+  std::uint32_t ack_timeout_milliseconds = 2'000;
+  std::uint32_t ping_seconds = 3'600;  // 0 sends no pings.
+  std::uint32_t session_expiry_seconds = 604'800;
+};
+
+struct AmqpConfig {
+  std::uint32_t connections_max = 1'000;
+  std::uint32_t links_max = 256;  // This limit is per connection.
+  std::uint32_t idle_timeout_seconds = 60;
+  std::uint32_t session_expiry_seconds = 604'800;
+  std::size_t memory_bytes_max = std::size_t{512} << 20U;  // This limit is the child's.
+  std::string rejected_topic;  // Empty: a rejected message is counted and dropped.
 };
 
 // The settings that all TLS listeners share.
@@ -220,6 +243,8 @@ struct Config {
   TlsConfig tls;
   HttpConfig http;
   MqttConfig mqtt;
+  CoapConfig coap;
+  AmqpConfig amqp;
   AccessConfig access;
   LogConfig log;
   TracingConfig tracing;

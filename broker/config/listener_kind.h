@@ -19,6 +19,8 @@ struct ListenerKind {
   bool websocket;  // ListenerConfig::websocket applies.
   std::vector<ListenerConfig> ListenersConfig::*list;
   gateway::GatewayId gateway = {};
+
+  [[nodiscard]] constexpr bool uses_udp() const { return gateway == gateway::GatewayId::kCoap; }
 };
 
 inline constexpr std::array kListenerKinds = {
@@ -61,6 +63,34 @@ inline constexpr std::array kListenerKinds = {
                  .websocket = false,
                  .list = &ListenersConfig::https,
                  .gateway = gateway::GatewayId::kHttp},
+    ListenerKind{.name = "coap",
+ .section = "listener.coap",
+ .default_bind = "localhost:5683",
+ .tls = false,
+ .websocket = false,
+ .list = &ListenersConfig::coap,
+ .gateway = gateway::GatewayId::kCoap},
+    ListenerKind{.name = "coaps",
+ .section = "listener.coaps",
+ .default_bind = "localhost:5684",
+ .tls = true,
+ .websocket = false,
+ .list = &ListenersConfig::coaps,
+ .gateway = gateway::GatewayId::kCoap},
+    ListenerKind{.name = "amqp",
+ .section = "listener.amqp",
+ .default_bind = "localhost:5672",
+ .tls = false,
+ .websocket = false,
+ .list = &ListenersConfig::amqp,
+ .gateway = gateway::GatewayId::kAmqp},
+    ListenerKind{.name = "amqps",
+ .section = "listener.amqps",
+ .default_bind = "localhost:5671",
+ .tls = true,
+ .websocket = false,
+ .list = &ListenersConfig::amqps,
+ .gateway = gateway::GatewayId::kAmqp},
 };
 
 }  // namespace godwit::config

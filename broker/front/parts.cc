@@ -79,6 +79,7 @@ Connection& Front::Parts::add_connection(PeerInfo peer, Instant now) {
   connection.address = std::move(peer.address);
   connection.answered_early = peer.answered_early;
   connection.is_local = peer.kind == PeerKind::kLocalClient;
+  connection.is_quiet = peer.is_quiet;
   if (peer.kind == PeerKind::kGatewaySocket) {
     connection.state = AtGateway{};
     return connection;

@@ -22,7 +22,7 @@
 namespace godwit::gateway {
 
 // A listener and its sockets have this id. With kNone they speak MQTT.
-enum class GatewayId : std::uint8_t { kNone, kHttp };
+enum class GatewayId : std::uint8_t { kNone, kHttp, kCoap, kAmqp };
 
 // Luggage is the state of a moving socket. Each gateway has a subclass, which any thread may
 // destroy.
@@ -35,6 +35,16 @@ class Gateway {
  public:
   virtual ~Gateway() = default;
 
+  // Does the work that was put off, and handles deadlines. It is called at most once a turn.
+  virtual void advance() = 0;
+  [[nodiscard]] virtual Instant next_deadline() const = 0;
+  // Answers all requests and closes all sockets. It is called again after each late arrival.
+  virtual void stop() = 0;
+};
+
+// A StreamGateway serves connected sockets. datagram_gateway.h has the other kind.
+class StreamGateway : public Gateway {
+ public:
   // These functions are about a socket, which the front has accepted as a PeerKind::kGatewaySocket.
   // The gateway takes all input, and writes, pauses and closes through front::GatewayPort.
   virtual void accept(front::ConnectionIndex socket, std::uint16_t listener) = 0;
@@ -45,12 +55,6 @@ class Gateway {
   // Takes a socket from the same gateway of another thread. Its unsent output has come along.
   virtual void arrive(front::ConnectionIndex socket, std::uint16_t listener,
                       std::unique_ptr<Luggage> luggage) = 0;
-
-  // Does the work that was put off, and handles deadlines. It is called at most once a turn.
-  virtual void advance() = 0;
-  [[nodiscard]] virtual Instant next_deadline() const = 0;
-  // Answers all requests and closes all sockets. It is called again after each late arrival.
-  virtual void stop() = 0;
 };
 
 }  // namespace godwit::gateway

@@ -32,11 +32,13 @@ class Gateways {
   }
 
   [[nodiscard]] LocalClients& clients() { return clients_; }
-  [[nodiscard]] Gateway& at(GatewayId id, Instant now) {
+  // The caller names the kind that the gateway with this id has.
+  template <class Kind = StreamGateway>
+  [[nodiscard]] Kind& at(GatewayId id, Instant now) {
     const auto found = std::ranges::find(all_, id, &Entry::first);
     CHECK(found != all_.end());
     clients_.set_now(now);
-    return *found->second;
+    return static_cast<Kind&>(*found->second);
   }
 
   // Call it at most once a turn, before Front::tick, so that no turn goes round in circles.

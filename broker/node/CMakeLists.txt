@@ -1,5 +1,5 @@
 add_room(node
-  SOURCES listeners.cc node.cc reload.cc serve.cc shutdown.cc start_log.cc
+  SOURCES listeners/gateway_settings.cc listeners/listeners.cc node.cc reload.cc serve.cc shutdown.cc start_log.cc
           admin/administration.cc admin/current_logins.cc admin/live_access.cc admin/node_host.cc
           process/listen_problem.cc process/log_output.cc process/log_sink.cc
           process/service_manager.cc
@@ -12,7 +12,7 @@ add_room(node
           store/node_time.cc store/peer_disks.cc store/shard_store.cc store/storage_probe.cc
           store/edge_store.cc store/stored_shards.cc store/volatile_store.cc
           shards/workers/lent_turns.cc shards/workers/worker_threads.cc
-  HEADERS io_share.h listeners.h node.h reload.h serve.h start_log.h
+  HEADERS io_share.h listeners/gateway_settings.h listeners/listeners.h node.h reload.h serve.h start_log.h
           admin/administration.h admin/current_logins.h admin/live_access.h
           admin/login_gate.h admin/node_host.h
           process/control_socket.h process/listen_problem.h process/log_output.h process/log_sink.h

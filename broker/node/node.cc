@@ -11,7 +11,7 @@
 #include "base/os/version.h"
 #include "broker/config/address.h"
 #include "broker/config/sources/sizing.h"
-#include "broker/gateway/http/door.h"
+#include "broker/node/listeners/gateway_settings.h"
 #include "broker/node/process/listen_problem.h"
 #include "broker/node/store/edge_store.h"
 #include "broker/node/store/node_store.h"
@@ -50,7 +50,7 @@ front::FrontSettings front_settings(const config::Config& config, const HashKey&
       .response_information = config.mqtt.response_information,
       .server_reference = config.mqtt.server_reference,
       .server_has_moved = config.mqtt.server_has_moved};
-  settings.has_gateway = !config.listeners.http.empty() || !config.listeners.https.empty();
+  settings.gateway_prefixes = gateway_prefixes(config.listeners);
   settings.share_strategy = strategy_of(config.mqtt.shared_subscriptions);
   settings.shares_local_first =
       config.mqtt.shared_subscriptions == config::SharedSubscriptions::kLocalFirst;
@@ -77,10 +77,7 @@ net::IoThreadSettings thread_settings(const config::Config& config) {
   settings.handshakes = {
       .deadline = config.limits.handshake_deadline,
       .unfinished_max = std::max<std::size_t>(1, config.limits.handshakes_max / for_clients)};
-  settings.gateways.makers[gateway::GatewayId::kHttp] = door::door_with(
-      {door_origins(config.listeners), config.profile == config::Profile::kDevelopment});
-  settings.gateways.clients.id_key = crypto::make_hash_key();
-  settings.gateways.clients.first_home = first;
+  settings.gateways = gateway_settings(config);
   settings.close_grace = config.limits.close_grace;
   settings.drain_deadline = std::chrono::seconds(config.drain_seconds) - spreading_time(config);
   return settings;

@@ -23,7 +23,7 @@
 #include "broker/node/admin/current_logins.h"
 #include "broker/node/admin/login_gate.h"
 #include "broker/node/io_share.h"
-#include "broker/node/listeners.h"
+#include "broker/node/listeners/listeners.h"
 #include "broker/node/process/log_sink.h"
 #include "broker/node/process/service_manager.h"
 #include "broker/node/process/stop_request.h"

@@ -18,7 +18,7 @@
 #include "broker/config/files/loaded.h"
 #include "broker/config/load.h"
 #include "broker/node/admin/administration.h"
-#include "broker/node/listeners.h"
+#include "broker/node/listeners/listeners.h"
 #include "broker/node/process/log_sink.h"
 
 namespace godwit::node {

@@ -12,7 +12,7 @@
 #include "broker/config/listener_kind.h"
 #include "broker/config/sources/profile.h"
 #include "broker/config/sources/threads.h"
-#include "broker/node/listeners.h"
+#include "broker/node/listeners/listeners.h"
 
 namespace godwit::node {
 namespace {

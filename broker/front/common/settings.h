@@ -103,7 +103,7 @@ struct FrontSettings {
   session::SessionLimits limits;
   TurnLimits turn;
   Offers offers;
-  bool has_gateway = false;  // Only local clients may then use kLocalClientPrefix.
+  std::vector<std::string_view> gateway_prefixes;  // Only the ids of local clients may begin so.
   ShardSettings shards;
   PendingAckLimits pending_acks;
   routing::ShareStrategy share_strategy = routing::ShareStrategy::kRoundRobin;

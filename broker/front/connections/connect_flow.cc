@@ -2,6 +2,7 @@
 
 #include <string_view>
 #include <utility>
+#include <algorithm>
 
 #include "base/check.h"
 #include "broker/front/state/connect_packet.h"
@@ -88,8 +89,8 @@ ReasonCode ConnectFlow::check(const Connection& connection, const mqtt::Connect&
   if (packet.client_id.size() > needs_.settings.limits.client_id_bytes_max) {
     return ReasonCode::kClientIdentifierNotValid;  // MQTT-3.1.3-8
   }
-  if (needs_.settings.has_gateway && !connection.is_local &&
-      packet.client_id.starts_with(kLocalClientPrefix)) {
+  const auto begins_id = [&](std::string_view text) { return packet.client_id.starts_with(text); };
+  if (!connection.is_local && std::ranges::any_of(needs_.settings.gateway_prefixes, begins_id)) {
     return ReasonCode::kClientIdentifierNotValid;
   }
   // E-082: MQTT 3.1.1 assigns a client id only to a clean session, and 3.1 never assigns one.

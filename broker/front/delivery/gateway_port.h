@@ -47,12 +47,12 @@ class GatewayPort {
            at(client).write_buffer.empty();
   }
 
-  // Counts a message that has expired while the gateway held it for this client.
-  void expired(ConnectionIndex client, mqtt::TopicName topic) {
-    probe_.message_dropped(DropReason::kExpired);
+  // Counts a message that the gateway has held for this client, and does not deliver.
+  void dropped(ConnectionIndex client, mqtt::TopicName topic, DropReason reason) {
+    probe_.message_dropped(reason);
     if (probe_.traces() != nullptr) {
       probe_.traces()->note_drop({client_id_of(at(client)), at(client).address, topic},
-                                 name_of(DropReason::kExpired));
+                                 name_of(reason));
     }
   }
 

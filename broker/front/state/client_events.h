@@ -26,7 +26,7 @@ namespace godwit::front {
 // Each HTTP request to a queue subscribes, so with events of local clients a queue would feed
 // itself.
 [[nodiscard]] inline bool has_events(const Connection& connection, const FrontSettings& settings) {
-  return settings.client_events && !connection.is_local;
+  return settings.client_events && !connection.is_quiet;
 }
 
 class ClientEvents {

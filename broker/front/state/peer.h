@@ -15,8 +15,10 @@ enum class PeerKind : std::uint8_t {
   kLocalClient,    // A gateway's MQTT client in this process has no socket.
 };
 
-// The client ids of local clients begin with this text.
-inline constexpr std::string_view kLocalClientPrefix = "$http/";
+// The client ids of each gateway's local clients begin with one of these texts.
+inline constexpr std::string_view kHttpClientPrefix = "$http/";
+inline constexpr std::string_view kCoapClientPrefix = "$coap/";
+inline constexpr std::string_view kAmqpClientPrefix = "$amqp/";
 
 // Facts that are known when the connection is accepted.
 struct PeerInfo {
@@ -28,6 +30,7 @@ struct PeerInfo {
   // (Front::identified).
   bool shakes_hands = false;
   PeerKind kind = PeerKind::kClient;
+  bool is_quiet = false;  // It serves passing requests, and causes no client events.
 };
 
 // Facts from the layers between the socket and the packets: a load balancer or TLS.

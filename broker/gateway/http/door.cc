@@ -17,7 +17,7 @@ namespace {
 
 using front::ConnectionIndex;
 
-class Door final : public gateway::Gateway {
+class Door final : public gateway::StreamGateway {
  public:
   Door(DoorSettings settings, gateway::NodeCount held, gateway::LocalClients& clients,
        MetricSheet& metrics)

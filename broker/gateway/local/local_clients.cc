@@ -30,7 +30,7 @@ Result<LocalClient*, mqtt::ReasonCode> LocalClients::log_in(const Caller& caller
     const std::uint64_t number =
         ++made_ * port().settings().thread_count + port().settings().self.value();
     settings.client_id =
-        fmt::format("{}{:016x}", front::kLocalClientPrefix,
+        fmt::format("{}{:016x}", caller.id_prefix,
                     siphash(settings_.id_key, std::as_bytes(std::span(&number, 1))));
   }
   if (!client::check(settings)) {
@@ -40,7 +40,7 @@ Result<LocalClient*, mqtt::ReasonCode> LocalClients::log_in(const Caller& caller
   const auto index = front_.accept({.address = std::string(caller.address),
                                     .answered_early = caller.answered_early,
                                     .shakes_hands = true,
-                                    .kind = front::PeerKind::kLocalClient},
+                                    .kind = front::PeerKind::kLocalClient, .is_quiet = caller.is_quiet},
                                    turn);
   if (!index) {
     return fail(mqtt::ReasonCode::kServerShuttingDown);

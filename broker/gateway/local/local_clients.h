@@ -24,6 +24,8 @@ struct Caller {
   std::string_view certificate_name;
   std::string_view credentials;             // Neither this text nor the next has a line end.
   std::optional<std::string_view> purpose;  // Callers with the same one share a client.
+  std::string_view id_prefix = front::kHttpClientPrefix;  // A generated client id begins so.
+  bool is_quiet = true;  // See front::PeerInfo.
 
   [[nodiscard]] std::string_view host() const { return address.substr(0, address.rfind(':')); }
 };

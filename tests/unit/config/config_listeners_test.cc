@@ -8,7 +8,7 @@
 #include "broker/config/listener_kind.h"
 #include "broker/config/options/table.h"
 #include "broker/config/sources/setting.h"
-#include "broker/node/listeners.h"
+#include "broker/node/listeners/listeners.h"
 #include "tests/testkit/said.h"
 
 namespace godwit::config {

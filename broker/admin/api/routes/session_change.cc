@@ -56,7 +56,7 @@ class SessionChange {
 
  private:
   [[nodiscard]] bool clears_http_queue() const {
-    return act_ == Act::kClearQueue && client_id_.starts_with(front::kLocalClientPrefix);
+    return act_ == Act::kClearQueue && client_id_.starts_with(front::kHttpClientPrefix);
   }
 
   // The mark leaves out the messages that have come since `first`.

@@ -34,7 +34,7 @@ std::string user_of(const client::ClientSettings& settings, const gateway::Calle
 // Each user has sessions of its own. The front refuses a name that the login does not prove.
 void name_session(client::ClientSettings& settings, const gateway::Caller& caller,
                   std::string_view name) {
-  settings.client_id = fmt::format("{}{}/{}", front::kLocalClientPrefix,
+  settings.client_id = fmt::format("{}{}/{}", front::kHttpClientPrefix,
                                    percent_encoded(user_of(settings, caller)), name);
 }
 

@@ -116,7 +116,7 @@ void QueueReader::acknowledge_first() {
 bool QueueReader::expire(Held& held) {
   if (!held.has_expired && held.awaited_by != request_ && held.message->expired(now())) {
     held.has_expired = true;
-    context().port.expired(index(), held.message->topic());
+    context().port.dropped(index(), held.message->topic(), front::DropReason::kExpired);
   }
   return held.has_expired;
 }

@@ -1,4 +1,4 @@
-#include "broker/node/listeners.h"
+#include "broker/node/listeners/listeners.h"
 
 #include <fmt/format.h>
 

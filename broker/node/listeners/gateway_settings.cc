@@ -1,0 +1,45 @@
+#include "broker/node/listeners/gateway_settings.h"
+
+#include <algorithm>
+
+#include "broker/access/crypto/kernel_random.h"
+#include "broker/config/listener_kind.h"
+#include "broker/gateway/http/door.h"
+#include "broker/net/accept/placement.h"
+#include "broker/node/listeners/listeners.h"
+
+namespace godwit::node {
+
+gateway::GatewaySettings gateway_settings(const config::Config& config) {
+  gateway::GatewaySettings settings;
+  settings.makers[gateway::GatewayId::kHttp] = door::door_with(
+      {door_origins(config.listeners), config.profile == config::Profile::kDevelopment});
+  settings.clients.id_key = crypto::make_hash_key();
+  settings.clients.first_home = net::first_thread_for_clients(config.io_threads, config.shard_threads);
+  return settings;
+}
+
+std::vector<std::string_view> gateway_prefixes(const config::ListenersConfig& config) {
+  std::vector<std::string_view> prefixes;
+  if (!config.http.empty() || !config.https.empty()) {
+    prefixes.push_back(front::kHttpClientPrefix);
+  }
+  if (!config.coap.empty() || !config.coaps.empty()) {
+    prefixes.push_back(front::kCoapClientPrefix);
+  }
+  if (!config.amqp.empty() || !config.amqps.empty()) {
+    prefixes.push_back(front::kAmqpClientPrefix);
+  }
+  return prefixes;
+}
+
+ThreadIndex coap_thread(const config::Config& config) {
+  return ThreadIndex(static_cast<std::uint16_t>(config.io_threads - 1));
+}
+
+ThreadIndex amqp_thread(const config::Config& config) {
+  const int first = net::first_thread_for_clients(config.io_threads, config.shard_threads);
+  return ThreadIndex(static_cast<std::uint16_t>(std::max(first, config.io_threads - 2)));
+}
+
+}  // namespace godwit::node
