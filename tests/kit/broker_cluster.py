@@ -15,7 +15,7 @@ from kit.nodes import NODES, LocalCluster, Ports
 from kit.reserved_ports import reserve_ports
 from kit.threads import as_flags, several
 
-TRANSPORTS = ("tcp", "tls", "ws", "wss")
+LISTENER_KINDS = ("tcp", "tls", "ws", "wss", "coap", "coaps", "amqp", "amqps")
 
 
 class BrokerCluster:
@@ -60,7 +60,7 @@ class BrokerCluster:
         self.ports = {
             kind: [int(event["address"].rsplit(":", 1)[1])
                    for events in ready for event in events if event["kind"] == kind]
-            for kind in TRANSPORTS
+            for kind in LISTENER_KINDS
         }
         return self
 
