@@ -28,8 +28,8 @@ class Takeovers {
   void hear(ShardId shard, const records::Fence& fence);
   // Executes the fences of the previous turn. The front calls this at the end of each turn.
   void advance();
-  // Returns true if a fence is due in the next turn.
-  [[nodiscard]] bool has_waiting() const { return !due_.empty(); }
+  // Returns true if a fence needs a turn. It may have been heard after the tick of this one.
+  [[nodiscard]] bool has_waiting() const { return !heard_.empty() || !due_.empty(); }
 
  private:
   // Returns the session of the fenced connection, or null if that connection has ended.
