@@ -9,7 +9,7 @@
 set(GODWIT_UNOPTIMISED_LIBRARIES room_admin room_cli room_config room_door room_gateway
                                  room_http room_net room_node room_os room_otlp
                                  room_peer room_transport room_rocksdb seeds_testkit layers_testkit
-                                 fuzz_replay_main folders_testkit
+                                 fuzz_replay_main folders_testkit room_coap coap_testkit
 )
 
 # A precompiled header names its build folder, so the compiler cache must neither store it nor

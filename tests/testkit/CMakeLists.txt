@@ -18,6 +18,8 @@ add_testkit(testkit
   MAY_USE access front host_testkit
   PACKAGES GTest::gtest)
 
+add_testkit(coap_testkit SOURCES coap_world.cc HEADERS coap_world.h MAY_USE gateway coap testkit)
+
 add_testkit(store_testkit
   SOURCES store_files.cc store_script.cc
   HEADERS lossy_store.h store_files.h store_script.h

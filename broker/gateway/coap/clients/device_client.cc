@@ -1,0 +1,68 @@
+#include "broker/gateway/coap/clients/device_client.h"
+
+#include <fmt/format.h>
+
+#include "base/encoding/percent.h"
+
+namespace godwit::coap {
+
+void DeviceClient::failed(mqtt::ReasonCode reason, std::string_view text) {
+  end(reason == mqtt::ReasonCode::kNotAuthorized && !text.empty()
+          ? Problem{Problem::kForbidden, fmt::format("Access has ended: {}.", text)}
+          : problem_of(reason));
+}
+
+void DeviceClient::subscribe_or_end(const std::string& filter, mqtt::SubscriptionOptions options) {
+  if (const auto asked = subscribe({&filter, 1}, options); !asked) {
+    end(problem_of(asked.error()));
+  }
+}
+
+Login::Login(const std::shared_ptr<Context>& context, const Ticket& ticket,
+             std::string_view client_name)
+    : context_(context),
+      ticket_(ticket),
+      facts_(context->network->facts_of(ticket.device->peer())) {
+  if (!facts_.proven_name.empty() || !client_name.empty()) {
+    device_id_ =
+        fmt::format("{}{}{}{}", front::kCoapClientPrefix, percent_encoded(facts_.proven_name),
+                    client_name.empty() ? "" : "/", percent_encoded(client_name));
+  }
+}
+
+std::string Login::observation_id(std::string_view topic) const {
+  return device_id_.empty() ? "" : fmt::format("{}:{}", device_id_, topic);
+}
+
+gateway::LocalClient* Login::log_in(client::ClientSettings settings, bool is_quiet,
+                                    const gateway::LocalClients::Make& make_client) const {
+  if (is_device_banned(*context_, device_id_)) {
+    ticket_.refuse(problem_of(mqtt::ReasonCode::kBanned));
+    return nullptr;
+  }
+  if (context_->client_count >= context_->settings.devices_max * Limits::kClientsPerDevice) {
+    ticket_.refuse({Problem::kFull, "The node has all the clients that coap.devices_max allows."});
+    return nullptr;
+  }
+  const gateway::Caller caller{.listener = facts_.listener,
+                               .address = facts_.address,
+                               .answered_early = facts_.answered_early,
+                               .certificate_name = facts_.proven_name,
+                               .credentials = {},
+                               .purpose = {},
+                               .id_prefix = front::kCoapClientPrefix,
+                               .is_quiet = is_quiet};
+  const auto made = context_->clients.log_in(caller, std::move(settings), make_client);
+  if (!made) {
+    ticket_.refuse(problem_of(made.error()));
+  }
+  return made.value_or(nullptr);
+}
+
+bool is_device_banned(const Context& context, std::string_view client_id) {
+  const auto& bans = context.front.settings().bans;
+  return bans != nullptr && !client_id.empty() &&
+         bans->find({client_id.substr(0, client_id.find(':')), {}, {}}, context.now());
+}
+
+}  // namespace godwit::coap

@@ -1,0 +1,95 @@
+#include "broker/gateway/coap/routes.h"
+
+#include <utility>
+
+#include "broker/gateway/coap/clients/observer.h"
+#include "broker/gateway/coap/clients/publisher.h"
+#include "broker/gateway/coap/clients/reader.h"
+#include "broker/gateway/coap/clients/session_remover.h"
+#include "broker/gateway/coap/codec/content_format.h"
+
+namespace godwit::coap {
+namespace {
+
+void route_publish(const std::shared_ptr<Context>& context, Ticket ticket, Request& request,
+                   Type type) {
+  Bytes whole;
+  if (request.block1 &&
+      !ticket.device->transfers().add_block(resource_of(*context, request), request, whole)) {
+    return ticket.refuse({Problem::kIncomplete});
+  }
+  Publisher::serve(context, std::move(ticket), request,
+                   type == Type::kConfirmable ? mqtt::Qos::kAtLeastOnce : mqtt::Qos::kAtMostOnce);
+}
+
+void answer_read(const Ticket& ticket, const Content& content,
+                 std::optional<std::uint16_t> accept) {
+  if (!content.message) {
+    return ticket.refuse({Problem::kNoValue});
+  }
+  if (content.message->payload().size() > kPayloadBytesMax) {
+    return ticket.refuse({Problem::kNotOffered, "The message has more than 64 KiB."});
+  }
+  const auto type = content.message->properties().text(mqtt::PropertyId::kContentType);
+  if (accept && type && format_of(*type) != accept) {
+    return ticket.refuse({Problem::kNotAcceptable});
+  }
+  ticket.device->answer(ticket.request, content);
+}
+
+void route_read(const std::shared_ptr<Context>& context, const Ticket& ticket,
+                const Request& request, Resource resource) {
+  if (ticket.device->answer_from_download(ticket.request, resource, request)) {
+    return;
+  }
+  const auto done = [resource, block = request.block2, accept = request.accept](
+                        const Ticket& its, mqtt::MessageRef value) {
+    answer_read(its, {std::move(value), resource, block}, accept);
+  };
+  if (request.topic.empty()) {
+    return done(ticket, link_message(request.lists_collection, {}, context->now()));
+  }
+  Login(context, ticket, request.client_name)
+      .make<Reader>({}, Read{ticket, request.topic, done, request.kind == Request::kDiscover,
+                             request.lists_collection});
+}
+
+// The response has no payload, which a device might take for one more message.
+void route_cancel(const std::shared_ptr<Context>& context, const Ticket& ticket,
+                  const Request& request, Resource resource) {
+  if (Observer* observer = Observer::find(*ticket.device, resource)) {
+    observer->leave();
+  }
+  const Login login(context, ticket, request.client_name);
+  if (request.keeps_session || login.device_id().empty()) {
+    return ticket.confirm();
+  }
+  client::ClientSettings settings;
+  settings.client_id = login.observation_id(request.topic);
+  login.make<SessionRemover>(std::move(settings), ticket);
+}
+
+}  // namespace
+
+Resource resource_of(const Context& context, const Request& request) {
+  const unsigned kind =
+      (request.kind == Request::kDiscover ? 1U : 0U) + (request.lists_collection ? 1U : 0U);
+  return static_cast<Resource>(
+      context.hash(as_bytes(request.topic), context.hash(as_bytes(request.client_name), kind)));
+}
+
+void route(const std::shared_ptr<Context>& context, Ticket ticket, Request& request, Type type) {
+  if (request.publishes()) {
+    return route_publish(context, std::move(ticket), request, type);
+  }
+  const Resource resource = resource_of(*context, request);
+  if (request.kind == Request::kObserve) {
+    Observer::serve(context, ticket, request, resource);
+  } else if (request.kind == Request::kCancel) {
+    route_cancel(context, ticket, request, resource);
+  } else {
+    route_read(context, ticket, request, resource);
+  }
+}
+
+}  // namespace godwit::coap
