@@ -65,7 +65,7 @@ struct ListenerConfig {
   TlsListenerConfig tls = {};
   WebSocketConfig websocket = {};
   std::string door_origins = {};  // Separated by blanks. Empty allows no foreign origin.
-  bool verify_addresses = true;  // Plain CoAP asks for the Echo option.
+  bool verify_addresses = true;   // Plain CoAP asks for the Echo option.
 };
 
 // The default plain listener exists only if no source of settings names a listener for MQTT.

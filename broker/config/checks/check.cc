@@ -71,10 +71,12 @@ class ConfigChecker {
   }
 
   void check_access() {
-    const bool by_certificate = std::ranges::any_of(listeners_, [](const Listener& listener) {
-      return listener.kind.tls && listener.config.tls.identity != CertificateIdentity::kNone;
+    const bool by_handshake = std::ranges::any_of(listeners_, [](const Listener& listener) {
+      const TlsListenerConfig& tls = listener.config.tls;
+      return listener.kind.tls &&
+             (tls.identity != CertificateIdentity::kNone || !tls.psk_file.empty());
     });
-    if (by_certificate || config_.access.allow_anonymous || !config_.access.password_file.empty() ||
+    if (by_handshake || config_.access.allow_anonymous || !config_.access.password_file.empty() ||
         !config_.access.first_user.empty()) {
       return;
     }
@@ -104,7 +106,13 @@ class ConfigChecker {
 
   void check_tls(const Listener& listener) {
     const TlsListenerConfig& tls = listener.config.tls;
-    check_certificate(listener.kind.section, listener.instance, tls.certificate);
+    // Only a server that shows a certificate can ask for one.
+    const bool has_only_keys = !tls.psk_file.empty() && tls.certificate.certificate_file.empty() &&
+                               tls.certificate.key_file.empty() &&
+                               tls.client_certificates == ClientCertificates::kOff;
+    if (!has_only_keys) {
+      check_certificate(listener.kind.section, listener.instance, tls.certificate);
+    }
     if (tls.client_certificates != ClientCertificates::kOff) {
       if (tls.client_ca_file.empty()) {
         report(listener.option("client_certificates"), listener.instance,
@@ -142,12 +150,13 @@ class ConfigChecker {
   }
 
   void check_binds() {
-    std::vector<Bound> taken;
+    std::vector<Bound> tcp;
+    std::vector<Bound> udp;
     for (const Listener& listener : listeners_) {
       check_bind(bounds_of(listener.config.bind, listener.option("bind"), listener.instance),
-                 taken);
+                 listener.kind.uses_udp() ? udp : tcp);
     }
-    check_bind(bounds_of(config_.http.bind, "http.bind", 0), taken);
+    check_bind(bounds_of(config_.http.bind, "http.bind", 0), tcp);
   }
 
   // Reports a conflict between one listener's addresses (`own`) and `taken`, then adds `own` to
@@ -214,10 +223,15 @@ class ConfigChecker {
     }
     for (const Listener& listener : listeners_) {
       if (!listener.kind.tls) {
-        check_loopback(listener.option("bind"), listener.instance, listener.config.bind,
-                       "the profile hardened binds listeners without TLS to loopback addresses "
-                       "only, not `{}`; use listener.tls or listener.wss, or bind 127.0.0.1 and "
-                       "let a proxy on this machine end TLS");
+        const std::string secure = listener.kind.gateway == gateway::GatewayId::kNone
+                                       ? "listener.tls or listener.wss"
+                                       : fmt::format("{}s", listener.kind.section);
+        check_loopback(
+            listener.option("bind"), listener.instance, listener.config.bind,
+            fmt::format(
+                "the profile hardened binds listeners without TLS to loopback addresses only, not "
+                "`{{}}`; use {}, or bind 127.0.0.1 and let a proxy on this machine end TLS",
+                secure));
       }
     }
     check_loopback("http.bind", 0, config_.http.bind,

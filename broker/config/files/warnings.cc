@@ -6,6 +6,7 @@
 
 #include "base/encoding/plain_text.h"
 #include "broker/config/files/hash_renewal.h"
+#include "broker/config/files/listener_warnings.h"
 #include "broker/config/sources/sizing.h"
 
 namespace godwit::config {
@@ -28,6 +29,9 @@ void log_warnings(const Log& log, const Loaded& loaded) {
                "the plain listener stays on loopback, where no published port leads, because of "
                "the profile, access.allow_anonymous or its own settings; listener.tcp.bind "
                "chooses another address"}});
+  }
+  for (const std::string& warning : listener_warnings(config)) {
+    log.warn("listener_doubtful", {{"detail", warning}});
   }
   log_warnings(log, loaded.files.access);
   log_warnings(log, loaded.files.certificates);
@@ -64,6 +68,7 @@ void print_warnings(const Loaded& loaded) {
 }
 
 void print_warnings(const Config& config) {
+  print_warnings(listener_warnings(config));
   if (const auto warning = memory_warning(config)) {
     print_warnings(std::vector{*warning});
   }

@@ -1,4 +1,4 @@
-// The rows of the option table are split over five files. Only config/options/table.cc uses this
+// The rows of the option table are split over six files. Only config/options/table.cc uses this
 // header.
 #pragma once
 
@@ -13,6 +13,8 @@ namespace godwit::config {
 [[nodiscard]] std::span<const Option> general_option_rows();
 // Returns the rows of the sections `listener.*`, `tls` and `tls.certificate`.
 [[nodiscard]] std::span<const Option> listener_option_rows();
+// Returns the rows of the sections `coap` and `amqp`.
+[[nodiscard]] std::span<const Option> gateway_option_rows();
 // Returns the rows of the section `storage`.
 [[nodiscard]] std::span<const Option> storage_option_rows();
 // Returns the rows of the section `cluster`.

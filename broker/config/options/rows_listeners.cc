@@ -142,6 +142,16 @@ constexpr Option identity(std::string_view name, OptionField field) {
           .field = field};
 }
 
+constexpr Option psk_file(std::string_view name, OptionField field) {
+  return {.name = name,
+          .type = OptionType::kPath,
+          .help =
+              "Pre-shared keys, one `identity:key` a line, with the key in hexadecimal. The "
+              "identity is the client's user name, without a password. With this file, the "
+              "listener needs no certificate. Changes in the file need no restart.",
+          .field = field};
+}
+
 constexpr Option path(std::string_view name, OptionField field) {
   return {.name = name,
           .type = OptionType::kText,
@@ -200,6 +210,7 @@ constexpr std::array kListenerRows = {
     client_ca_file("listener.tls.client_ca_file", TLS(client_ca_file)),
     crl_file("listener.tls.crl_file", TLS(crl_file)),
     identity("listener.tls.identity", TLS(identity)),
+    psk_file("listener.tls.psk_file", TLS(psk_file)),
 #undef TLS
 
     bind("listener.ws.bind",
@@ -231,6 +242,7 @@ constexpr std::array kListenerRows = {
     client_ca_file("listener.wss.client_ca_file", WSS(client_ca_file)),
     crl_file("listener.wss.crl_file", WSS(crl_file)),
     identity("listener.wss.identity", WSS(identity)),
+    psk_file("listener.wss.psk_file", WSS(psk_file)),
 #undef WSS
 
     bind("listener.http.bind", "Where HTTP clients connect, written as `listener.tcp.bind`.",
@@ -259,7 +271,64 @@ constexpr std::array kListenerRows = {
     client_ca_file("listener.https.client_ca_file", HTTPS(client_ca_file)),
     crl_file("listener.https.crl_file", HTTPS(crl_file)),
     identity("listener.https.identity", HTTPS(identity)),
+    psk_file("listener.https.psk_file", HTTPS(psk_file)),
 #undef HTTPS
+
+    bind("listener.coap.bind",
+         "Where CoAP devices send their datagrams (UDP), written as `listener.tcp.bind`.",
+         OPTION_FIELD(config.listeners.coap.at(instance).bind)),
+    durability("listener.coap.durability",
+               OPTION_FIELD(config.listeners.coap.at(instance).durability)),
+    Option{
+        .name = "listener.coap.verify_addresses",
+        .type = OptionType::kBoolean,
+        .help = "A device must prove its address with the Echo option (RFC 9175) before it may "
+                "observe or gets more bytes than it sent. Without that, a forged request makes the "
+                "node send data to a stranger.",
+        .field = OPTION_FIELD(config.listeners.coap.at(instance).verify_addresses),
+    },
+
+    bind("listener.coaps.bind",
+         "Where CoAP devices connect with DTLS (UDP), written as `listener.tcp.bind`.",
+         OPTION_FIELD(config.listeners.coaps.at(instance).bind)),
+    durability("listener.coaps.durability",
+               OPTION_FIELD(config.listeners.coaps.at(instance).durability)),
+#define COAPS(field) OPTION_FIELD(config.listeners.coaps.at(instance).tls.field)
+    certificate_file("listener.coaps.certificate_file", COAPS(certificate.certificate_file)),
+    key_file("listener.coaps.key_file", COAPS(certificate.key_file)),
+    key_password("listener.coaps.key_password", COAPS(certificate.key_password)),
+    client_certificates("listener.coaps.client_certificates", COAPS(client_certificates)),
+    client_ca_file("listener.coaps.client_ca_file", COAPS(client_ca_file)),
+    crl_file("listener.coaps.crl_file", COAPS(crl_file)),
+    identity("listener.coaps.identity", COAPS(identity)),
+    psk_file("listener.coaps.psk_file", COAPS(psk_file)),
+#undef COAPS
+
+    bind("listener.amqp.bind", "Where AMQP 1.0 clients connect, written as `listener.tcp.bind`.",
+         OPTION_FIELD(config.listeners.amqp.at(instance).bind)),
+    proxy_protocol("listener.amqp.proxy_protocol",
+                   OPTION_FIELD(config.listeners.amqp.at(instance).proxy_protocol)),
+    durability("listener.amqp.durability",
+               OPTION_FIELD(config.listeners.amqp.at(instance).durability)),
+
+    bind("listener.amqps.bind",
+         "Where AMQP 1.0 clients connect with TLS, written as `listener.tcp.bind`.",
+         OPTION_FIELD(config.listeners.amqps.at(instance).bind)),
+    proxy_protocol("listener.amqps.proxy_protocol",
+                   OPTION_FIELD(config.listeners.amqps.at(instance).proxy_protocol)),
+    durability("listener.amqps.durability",
+               OPTION_FIELD(config.listeners.amqps.at(instance).durability)),
+#define AMQPS(field) OPTION_FIELD(config.listeners.amqps.at(instance).tls.field)
+    certificate_file("listener.amqps.certificate_file", AMQPS(certificate.certificate_file)),
+    key_file("listener.amqps.key_file", AMQPS(certificate.key_file)),
+    key_password("listener.amqps.key_password", AMQPS(certificate.key_password)),
+    minimum_version("listener.amqps.minimum_version", AMQPS(minimum_version)),
+    client_certificates("listener.amqps.client_certificates", AMQPS(client_certificates)),
+    client_ca_file("listener.amqps.client_ca_file", AMQPS(client_ca_file)),
+    crl_file("listener.amqps.crl_file", AMQPS(crl_file)),
+    identity("listener.amqps.identity", AMQPS(identity)),
+    psk_file("listener.amqps.psk_file", AMQPS(psk_file)),
+#undef AMQPS
 
     Option{
         .name = "tls.reload_check_seconds",

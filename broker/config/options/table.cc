@@ -56,6 +56,22 @@ constexpr std::array kSections = {
             .help = "The same over TLS.",
             .resize = &resize_listeners<&ListenersConfig::https>,
             .size = &listener_count<&ListenersConfig::https>},
+    Section{.name = "listener.coap",
+            .help = "CoAP over UDP, for anonymous devices: see `docs/coap.md`.",
+            .resize = &resize_listeners<&ListenersConfig::coap>,
+            .size = &listener_count<&ListenersConfig::coap>},
+    Section{.name = "listener.coaps",
+            .help = "CoAP over DTLS 1.2, with pre-shared keys or certificates.",
+            .resize = &resize_listeners<&ListenersConfig::coaps>,
+            .size = &listener_count<&ListenersConfig::coaps>},
+    Section{.name = "listener.amqp",
+            .help = "AMQP 1.0, for back-end services: see `docs/amqp.md`.",
+            .resize = &resize_listeners<&ListenersConfig::amqp>,
+            .size = &listener_count<&ListenersConfig::amqp>},
+    Section{.name = "listener.amqps",
+            .help = "The same over TLS.",
+            .resize = &resize_listeners<&ListenersConfig::amqps>,
+            .size = &listener_count<&ListenersConfig::amqps>},
     Section{.name = "tls", .help = "What all listeners with TLS share."},
     Section{
         .name = "tls.certificate",
@@ -67,6 +83,8 @@ constexpr std::array kSections = {
     Section{.name = "http",
             .help = "The web page, the administration, health and metrics over HTTP/1.1."},
     Section{.name = "mqtt", .help = "What clients are offered of the optional parts of MQTT."},
+    Section{.name = "coap", .help = "What all CoAP listeners share."},
+    Section{.name = "amqp", .help = "What all AMQP listeners share."},
     Section{.name = "access", .help = "Who may connect, and what they may do: see `access.md`."},
     Section{.name = "log", .help = "Lines in logfmt on standard error, times in UTC."},
     Section{.name = "tracing", .help = "Spans for OpenTelemetry: see `tracing.md`."},
@@ -101,8 +119,8 @@ const std::vector<Option>& all_options() {
   static const std::vector<Option> kAll = [] {
     std::vector<Option> all;
     for (const std::span<const Option> rows :
-         {general_option_rows(), listener_option_rows(), storage_option_rows(),
-          cluster_option_rows(), limit_option_rows()}) {
+         {general_option_rows(), listener_option_rows(), gateway_option_rows(),
+          storage_option_rows(), cluster_option_rows(), limit_option_rows()}) {
       all.insert(all.end(), rows.begin(), rows.end());
     }
     std::ranges::stable_sort(

@@ -25,6 +25,7 @@ constexpr std::array kHardenedSettings = {
     ProfileSetting{.option = "listener.tls.minimum_version", .value = "1.3"},
     ProfileSetting{.option = "listener.wss.minimum_version", .value = "1.3"},
     ProfileSetting{.option = "listener.https.minimum_version", .value = "1.3"},
+    ProfileSetting{.option = "listener.amqps.minimum_version", .value = "1.3"},
     ProfileSetting{.option = "limits.maximum_packet_size", .value = "1 MiB"},
     ProfileSetting{.option = "limits.user_properties_max", .value = "32"},
     ProfileSetting{.option = "limits.connect_deadline_seconds", .value = "3"},

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "broker/config/listener_kind.h"
 #include "broker/config/options/table.h"
 
 namespace godwit::config {
@@ -20,13 +21,20 @@ constexpr std::uint64_t kShardCacheBytes = mebibytes(1);
 constexpr std::uint64_t kPlainConnectionBytes = 5 << 10U;  // Most of it is the kernel's socket.
 constexpr std::uint64_t kTlsConnectionBytes = 20 << 10U;
 constexpr std::uint64_t kOpenHandshakeBytes = 64 << 10U;
+constexpr std::uint64_t kCoapDeviceBytes = 8 << 10U;
+constexpr std::uint64_t kDtlsPeerBytes = 40 << 10U;
 constexpr std::uint64_t kRetainedEntryBytes = 128;
 
 constexpr std::uint64_t kChosenThreadsMax = 4;
 constexpr std::uint64_t kBytesForAThread = mebibytes(512);
 
+bool has_amqp_process(const Config& config) {
+  return !config.listeners.amqp.empty() || !config.listeners.amqps.empty();
+}
+
 std::uint64_t bytes_beside_budgets(const Config& config) {
   return kProgramBytes + (config.cluster.members.empty() ? 0 : kPeerBuffersBytes) +
+         (has_amqp_process(config) ? config.amqp.memory_bytes_max : 0) +
          config.access.authentication_threads * kPasswordCheckBytes +
          (config.has_disk() ? kWritesUnderWayBytes + config.storage.memory_bytes +
                                   config.storage.shards * kShardCacheBytes
@@ -64,6 +72,9 @@ class Sizer {
 
   void fit_memory(std::uint64_t limit) {
     lower("storage.memory_bytes", limit / 8);
+    if (has_amqp_process(config_)) {
+      lower("amqp.memory_bytes_max", limit / 8);
+    }
     // A third of the rest is left to the allocator, the kernel and the messages on their way.
     const std::uint64_t rest = limit - std::min(limit, bytes_beside_budgets(config_));
     const std::uint64_t room = std::max(rest / 3 * 2, mebibytes(32));
@@ -78,11 +89,16 @@ class Sizer {
     lower("limits.retained_bytes_max", half);
     lower("limits.retained_messages_max", half / kRetainedEntryBytes);
 
-    const bool has_tls = !config_.listeners.tls.empty() || !config_.listeners.wss.empty() ||
-                         !config_.listeners.https.empty();
+    const bool has_tls = std::ranges::any_of(kListenerKinds, [&](const ListenerKind& kind) {
+      return kind.tls && !kind.uses_udp() && !(config_.listeners.*kind.list).empty();
+    });
     lower("limits.connections_max", room / (has_tls ? kTlsConnectionBytes : kPlainConnectionBytes));
     if (has_tls) {
       lower("limits.handshakes_max", room / 2 / kOpenHandshakeBytes);
+    }
+    if (!config_.listeners.coap.empty() || !config_.listeners.coaps.empty()) {
+      lower("coap.devices_max", room / 2 / kCoapDeviceBytes);
+      lower("coap.dtls_peers_max", room / 2 / kDtlsPeerBytes);
     }
   }
 
@@ -133,10 +149,11 @@ std::optional<std::string> memory_warning(const Config& config) {
   }
   return fmt::format(
       "the cgroup allows {} MiB, but the node may need {} MiB: {} times "
-      "limits.memory_budget_bytes ({} MiB), and {} MiB for the program, storage.memory_bytes, "
+      "limits.memory_budget_bytes ({} MiB), and {} MiB for the program, {}storage.memory_bytes, "
       "storage.shards and access.authentication_threads. The kernel may kill the node before it "
       "refuses anything; raise the limit or lower these options",
-      limit >> 20U, needed >> 20U, budget_count(config), budget >> 20U, beside >> 20U);
+      limit >> 20U, needed >> 20U, budget_count(config), budget >> 20U, beside >> 20U,
+      has_amqp_process(config) ? "amqp.memory_bytes_max, " : "");
 }
 
 std::size_t shard_buffer_bytes(const os::CgroupLimits& cgroup, std::size_t shard_count,

@@ -10,7 +10,8 @@ namespace {
 access::CertificateNames certificate_names_of(const config::Config& config) {
   for (const config::ListenerKind& kind : config::kListenerKinds) {
     for (const config::ListenerConfig& listener : config.listeners.*kind.list) {
-      if (kind.tls && listener.tls.identity != config::CertificateIdentity::kNone) {
+      if (kind.tls && (listener.tls.identity != config::CertificateIdentity::kNone ||
+                       !listener.tls.psk_file.empty())) {
         return access::CertificateNames::kHere;
       }
     }

@@ -73,6 +73,20 @@ TEST(Sizing, TheBudgetYieldsToWhatIsSet) {
   EXPECT_GT(budget("limits.retained_bytes_max=1500 MiB"), mib(1500));
 }
 
+TEST(Sizing, TheGatewaysFollowTheLimit) {
+  const Config coap = sized({mib(512)}, {"listener.coaps.psk_file=k"}).config;
+  EXPECT_EQ(coap.coap.devices_max, 10'794U);
+  EXPECT_EQ(coap.coap.dtls_peers_max, 2'158U);
+
+  const char* listener = "listener.amqp.bind=localhost:1";
+  const Config amqp = sized({mib(512)}, {listener}).config;
+  EXPECT_EQ(amqp.amqp.memory_bytes_max, mib(64));
+  EXPECT_LT(amqp.limits.memory_budget_bytes, coap.limits.memory_budget_bytes);
+  EXPECT_EQ(memory_warning(amqp), std::nullopt);
+  EXPECT_THAT(memory_warning(sized({mib(512)}, {listener, "amqp.memory_bytes_max=1 GiB"}).config),
+              testing::Optional(testing::HasSubstr("amqp.memory_bytes_max")));
+}
+
 TEST(Sizing, ThreadsNeedProcessorsAndMemory) {
   EXPECT_EQ(sized({std::nullopt, 500}).config.io_threads, 1);
   EXPECT_EQ(sized({std::nullopt, 4000}).config.io_threads, 2);
