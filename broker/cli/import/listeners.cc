@@ -28,9 +28,6 @@ class ListenerTranslator {
       return cannot_listen(
           "Godwit has no mount_point, and without it clients would reach all topics");
     }
-    if (take("psk_hint") != nullptr) {
-      return cannot_listen("Godwit has no TLS with pre-shared keys");
-    }
     if (take("tls_engine") != nullptr || word_of("tls_keyform") == "engine") {
       return cannot_listen("Godwit reads keys from PEM files only");
     }
@@ -43,6 +40,9 @@ class ListenerTranslator {
     const std::string protocol = word_of("protocol");
     if (!protocol.empty() && protocol != "mqtt" && protocol != "websockets") {
       return cannot_listen("its protocol is neither mqtt nor websockets");
+    }
+    if (take("psk_hint") != nullptr) {
+      return read_pre_shared_keys();
     }
     const bool has_tls = take("certfile") != nullptr || take("keyfile") != nullptr;
     listener_.section = has_tls ? "listener.tls" : "listener.tcp";
@@ -140,7 +140,7 @@ class ListenerTranslator {
     return {};
   }
 
-  Result<void> read_tls() {
+  Result<void> read_tls_version() {
     const std::string version = word_of("tls_version");
     if (version == "tlsv1.3") {
       listener_.options.emplace_back("minimum_version", "1.3");
@@ -148,6 +148,40 @@ class ListenerTranslator {
       note(NoteKind::kDiffers, "tls_version: Godwit speaks no TLS older than 1.2");
     } else if (!version.empty() && version != "tlsv1.2") {
       return cannot_listen("its tls_version is unknown");
+    }
+    return {};
+  }
+
+  // With a key, Godwit asks for no password, and takes the identity as the user name.
+  Result<void> read_pre_shared_keys() {
+    if (word_of("protocol") == "websockets") {
+      return cannot_listen("the import takes pre-shared keys only with `protocol mqtt`");
+    }
+    if (!flag("use_identity_as_username")) {
+      return cannot_listen(
+          "Godwit takes the identity of a pre-shared key as the user name, and asks for no "
+          "password; add `use_identity_as_username true` if you want that");
+    }
+    listener_.section = "listener.tls";
+    listener_.logs_in_by_certificate = true;
+    note(NoteKind::kDiffers,
+         "psk_hint: Godwit sends no hint, and refuses a client that sends another user name than "
+         "the identity of its key");
+    // A certificate would open the listener to clients with passwords.
+    for (const char* name :
+         {"certfile", "keyfile", "cafile", "capath", "crlfile", "require_certificate"}) {
+      if (take(name) != nullptr) {
+        note(NoteKind::kLeftOut,
+             fmt::format("{}: this listener admits only clients with a pre-shared key", name));
+      }
+    }
+    const Result<void> read = read_tls_version();
+    return read ? add_file("psk_file", "psk_file") : read;
+  }
+
+  Result<void> read_tls() {
+    if (auto read = read_tls_version(); !read) {
+      return read;
     }
     const Result<void> added = add_file("certfile", "certificate_file");
     return added ? add_file("keyfile", "key_file") : added;

@@ -18,9 +18,9 @@ struct ImportedListener {
   std::string bind = {};
   std::string section = {};                                       // Such as "listener.tls".
   std::vector<std::pair<std::string, std::string>> options = {};  // All options except `bind`.
-  bool logs_in_by_certificate = false;
-  bool is_local_only = false;  // Mosquitto's default when the file names no listener.
-  ImportNotes notes = {};      // Reported only if the listener is kept.
+  bool logs_in_by_certificate = false;  // A pre-shared key counts as a certificate.
+  bool is_local_only = false;           // Mosquitto's default when the file names no listener.
+  ImportNotes notes = {};               // Reported only if the listener is kept.
 };
 
 // Each returned listener has passed the checks of a start, including its certificates.

@@ -90,7 +90,7 @@ constexpr MosquittoOption kMosquittoOptions[] = {
     {"auth_plugin_deny_special_chars", Scope::kSecurity, Type::kText, NoteKind::kLeftOut,
      kWhyPlugins},
     {"psk_file", Scope::kSecurity, Type::kText, NoteKind::kLeftOut,
-     "Godwit has no TLS with pre-shared keys"},
+     "no listener that is carried over uses it"},
     {"auto_id_prefix", Scope::kSecurity, Type::kText, NoteKind::kLeftOut, kWhyIdPrefix},
     {"listener_auto_id_prefix", Scope::kListener, Type::kText, NoteKind::kLeftOut, kWhyIdPrefix},
     {"disable_client_cert_date_checks", Scope::kListener, Type::kBoolean, NoteKind::kLeftOut,

@@ -109,6 +109,19 @@ TEST_F(Import, leaves_out_a_listener_that_would_lose_a_restriction) {
   }
 }
 
+TEST_F(Import, carries_pre_shared_keys_over_where_they_named_the_user) {
+  put("keys", "meter:000102030405060708090a0b0c0d0e0f\n");
+  const std::string said = imported(
+      "psk_file keys\nlistener 1\npsk_hint h\nuse_identity_as_username true\ncertfile acl\n"
+      "listener 2\npsk_hint h\n");
+  ASSERT_EQ(binds(), Binds{"*:1"});
+  EXPECT_EQ(config_.listeners.tls.at(0).tls.psk_file, folder_.path("keys"));
+  EXPECT_EQ(config_.listeners.tls.at(0).tls.certificate.certificate_file, "");
+  EXPECT_FALSE(config_.access.allow_anonymous);
+  EXPECT_THAT(said,
+              AllOf(HasSubstr("m.conf:6: the listener"), Not(HasSubstr("nobody can log in"))));
+}
+
 TEST_F(Import, opens_no_default_listener_in_place_of_those_that_are_left_out) {
   const auto said = try_import("allow_anonymous true\nlistener 0 /run/socket\n");
   ASSERT_FALSE(said);
