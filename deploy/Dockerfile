@@ -28,6 +28,8 @@ COPY --from=build /image/godwit /image/godwit-health-check /usr/bin/
 USER 10001:10001
 VOLUME /data
 EXPOSE 1883 7000 9883
+# AMQP and CoAP listen only if they are configured.
+EXPOSE 5671 5672 5683/udp 5684/udp
 ENV GODWIT_STORAGE__DIRECTORY=/data
 # GODWIT_LISTENER__TCP__BIND would override a mounted file. This variable yields to any listener.
 ENV GODWIT_DEFAULT_BIND=*:1883

@@ -40,7 +40,8 @@ SHAPES: dict[str, Schema] = {
 # `helm upgrade --reuse-values` takes the defaults of the installed chart. So the templates have to do
 # without each value or group that a released chart lacks.
 LATER_VALUES = {"edge", "rolloutGuard", "service.loadBalancerIP", "admin.jobTokenSecret", "cluster.threeCopies",
-                "cluster.zoneLabel", "autoThreads"}
+                "cluster.zoneLabel", "autoThreads", "listeners.coap", "listeners.coaps", "listeners.amqp",
+                "listeners.amqps", "listeners.mqtts.pskSecretName", "service.coap"}
 VALUE_TYPES: dict[type, Schema] = {
     bool: {"type": "boolean"}, int: INTEGER, str: STRING, dict: {"type": "object"},
     list: {"type": "array", "items": {"type": "object"}},
@@ -109,7 +110,7 @@ def schema(values: list[Value]) -> Schema:
     top = closed({"global": {"type": "object"}, "enabled": {"type": "boolean"}})
     for value in values:
         group_at(top, value.path[:-1])["properties"][value.path[-1]] = value.schema()
-        if {value.path[0], ".".join(value.path)} & LATER_VALUES:
+        if {value.path[0], ".".join(value.path[:2]), ".".join(value.path)} & LATER_VALUES:
             continue
         # Helm deletes a key that is set to null. The templates take a missing list or map as
         # empty, but need every scalar and every group.

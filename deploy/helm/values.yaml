@@ -134,6 +134,8 @@ listeners:
     port: 8883
     # Demands a PROXY header.
     proxyProtocol: false
+    # A Secret whose key `keys` is a `psk_file`. With it, the listener can do without `tls.clients`.
+    pskSecretName: ""
   ws:
     # Offers MQTT over WebSocket.
     enabled: false
@@ -166,10 +168,40 @@ listeners:
     port: 8443
     # Demands a PROXY header.
     proxyProtocol: false
+  coap:
+    # Offers plain [CoAP](#coap-and-amqp). It needs `config.access.allow_anonymous`.
+    enabled: false
+    # Its port at the Service.
+    # @schema port
+    port: 5683
+  coaps:
+    # Offers CoAP over DTLS, with `tls.clients` or `pskSecretName`.
+    enabled: false
+    # Its port at the Service.
+    # @schema port
+    port: 5684
+    # A Secret whose key `keys` is a `psk_file`. With it, the listener can do without `tls.clients`.
+    pskSecretName: ""
+  amqp:
+    # Offers AMQP 1.0.
+    enabled: false
+    # Its port at the Service.
+    # @schema port
+    port: 5672
+    # Demands a PROXY header.
+    proxyProtocol: false
+  amqps:
+    # Offers AMQP 1.0 over TLS, with `tls.clients`.
+    enabled: false
+    # Its port at the Service.
+    # @schema port
+    port: 5671
+    # Demands a PROXY header.
+    proxyProtocol: false
 
 tls:
   clients:
-    # A Secret with `tls.crt` and `tls.key` for `mqtts`, `wss`, `https` and `ingress.websocket`.
+    # A Secret with `tls.crt` and `tls.key` for the listeners with TLS or DTLS, and `ingress.websocket`.
     secretName: ""
     # A Secret whose `ca.crt` signs the certificates of clients, for
     # `config.listener.tls.client_certificates`.
@@ -228,8 +260,14 @@ service:
   # @schema strings
   loadBalancerSourceRanges: []
   # Fixed node ports by listener, such as `{mqtt: 31883}`.
-  # @schema {propertyNames: {enum: [mqtt, mqtts, ws, wss, http, https]}, additionalProperties: {type: integer}}
+  # @schema {propertyNames: {enum: [mqtt, mqtts, ws, wss, http, https, coap, coaps, amqp, amqps]}, additionalProperties: {type: integer}}
   nodePorts: {}
+  coap:
+    # The annotations of the Service for CoAP. Empty: those of `service.annotations`.
+    # @schema texts
+    annotations: {}
+    # The address that its load balancer is asked for.
+    loadBalancerIP: ""
   perPod:
     # Gives each pod a Service of its name and of the same type, for `cluster.client_address`.
     enabled: false

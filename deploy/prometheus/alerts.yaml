@@ -100,6 +100,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has started {{ $value }} times in half an hour"
           action: "The end of its earlier log says why. If it says nothing, the kernel may have killed it for lack of memory."
+      - alert: GodwitAmqpProcessRestarts
+        # Prometheus extrapolates, so two failures count as a little more than 2.
+        expr: sum without (reason) (increase(godwit_amqp_process_failures_total[30m])) > 2.5
+        labels: {severity: warning}
+        annotations:
+          summary: "The AMQP process of {{ $labels.instance }} fails again and again"
+          action: "Each failure closes the node's AMQP connections. The log says how it ended. If it lacked memory, raise amqp.memory_bytes_max."
       - alert: GodwitNodeNotReady
         expr: max without (reason) (godwit_not_ready{reason!="rebalancing"}) == 1
         for: 2m

@@ -20,6 +20,10 @@ listeners:
   wss: {enabled: true, port: 443}
   http: {enabled: true}
   https: {enabled: true}
+  coap: {enabled: true}
+  coaps: {enabled: true, pskSecretName: "1"}
+  amqp: {enabled: true, proxyProtocol: true}
+  amqps: {enabled: true}
 tls:
   clients:
     caSecretName: "off"

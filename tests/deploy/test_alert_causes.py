@@ -18,7 +18,7 @@ from clients.cluster.test_old_copies import committed_at_others
 from kit import mqtt_packets as mqtt
 from kit.broker import run
 from kit.certificates import Authority
-from kit.members import KEPT, SHARDS, Data, alone, copy_folder, lose_disk
+from kit.members import KEPT, SHARDS, Data, alone, copy_folder, events, lose_disk
 from kit.paused_thread import paused_thread
 from kit.raw_client import RawClient
 from kit.small_disk import SmallDisk
@@ -141,6 +141,19 @@ class Causes(WatchedCluster):
                 self.restart(third)
 
         self.expect_alert("GodwitNodeRestarts", third, meanwhile=restart_once_seen)
+
+    def test_an_amqp_process_that_is_killed_again_and_again(self):
+        node = self.nodes[0]
+        self.configure(node, {"listener.amqp.bind": "127.0.0.1:0"})
+        self.start_well()
+        killed = []
+
+        def kill_the_next():
+            for started in events(node, "amqp_process_started")[len(killed):]:
+                os.kill(int(started["pid"]), signal.SIGKILL)
+                killed.append(started)
+
+        self.expect_alert("GodwitAmqpProcessRestarts", node, meanwhile=kill_the_next)
 
     def test_a_cluster_that_shrinks_to_two_nodes(self):
         self.start_well()

@@ -272,6 +272,12 @@ class Alerts(unittest.TestCase):
         fleet.nodes["a1"]["godwit_process_start_time_seconds"] = lambda minute: min(minute // 2, 3)
         self.expect(fleet, {5: [], 7: ["NodeRestarts job=godwit instance=a1"], 33: []})
 
+    def test_the_third_failure_of_the_amqp_process_rings_whatever_the_reasons_are(self):
+        fleet = Fleet().add("a")
+        fleet.nodes["a1"] |= {"godwit_amqp_process_failures_total reason=exited": in_bursts(2, 7, 1),
+                              "godwit_amqp_process_failures_total reason=hung": in_bursts(10, 11, 1)}
+        self.expect(fleet, {9: [], 11: ["AmqpProcessRestarts job=godwit instance=a1"], 33: []})
+
     def test_a_shortage_rings_after_five_minutes(self):
         fleet = Fleet().add("a")
         fleet.nodes["a1"] |= {

@@ -127,11 +127,14 @@ class Rendering(unittest.TestCase):
         """`--reuse-values` has no others."""
         manifest = helm.render("{edge: null, rolloutGuard: null, updateStrategy: null, statefulSetAnnotations: null,"
                                " cluster: {threeCopies: null, zoneLabel: null}, admin: {jobTokenSecret: null},"
-                               " service: {type: LoadBalancer, loadBalancerIP: null, externalIPs: null}}")
+                               " listeners: {coap: null, coaps: null, amqp: null, amqps: null, mqtts: {pskSecretName: null}},"
+                               " service: {type: LoadBalancer, coap: null, loadBalancerIP: null, externalIPs: null}}")
         self.assertIn({"name": "WAIT_SECONDS", "value": "90"}, next(below(manifest.find("Job", "godwit-guard"), "env")))
 
     def test_addresses_strategy_and_annotations_reach_only_their_objects(self):
         manifest = helm.render(EVERY_VALUE)
+        coap = manifest.find("Service", "godwit-coap")["spec"]
+        self.assertEqual(coap.pop("externalIPs"), ["192.0.2.2"])
         others = [one for one in manifest.documents if one["kind"] != "Deployment"]  # It has its own strategy.
         service = manifest.find("Service", "godwit")["spec"]
         for place, key, value in ((service, "loadBalancerIP", "192.0.2.1"), (service, "externalIPs", ["192.0.2.2"]),
@@ -231,6 +234,8 @@ class WrongValues(unittest.TestCase):
             "listeners: {mqtt: {enabled: false}}": "No client could connect",
             "listeners: {wss: {enabled: true}}": "needs tls.clients",
             "listeners: {https: {enabled: true}}": "needs tls.clients",
+            "listeners: {amqps: {enabled: true}}": "needs tls.clients",
+            "listeners: {coaps: {enabled: true}}": "or its pskSecretName",
             "listeners: {ws: {enabled: true, port: 1883}}": "another listener",
             "tls: {clients: {certManager: {enabled: true}}}": "needs issuerRef",
             "tls: {admin: {secretName: a}}": "needs ingress.admin",
@@ -252,6 +257,37 @@ class HttpDoor(unittest.TestCase):
                    for port in manifest.find("Service", "godwit")["spec"]["ports"]}
         self.assertEqual(offered, {"mqtt": (1883, None), "http-door": (8080, 30080), "https-door": (8443, None)})
         self.assertIn("/tls", below(manifest.set, "mountPath"))
+
+
+class CoapAndAmqp(unittest.TestCase):
+    def test_udp_has_its_own_service_and_reaches_both_kinds_of_node(self):
+        manifest = helm.render("""
+            edge: {enabled: true}
+            listeners: {coaps: {enabled: true, port: 1883, pskSecretName: keys}, amqp: {enabled: true}}
+            service: {type: LoadBalancer, annotations: {internal: "true"}, nodePorts: {coaps: 30684}}""")
+        tcp, udp = (manifest.find("Service", name) for name in ("godwit", "godwit-coap"))
+        self.assertEqual([port["name"] for port in tcp["spec"]["ports"]], ["amqp", "mqtt"])
+        self.assertEqual([(port["protocol"], port["nodePort"]) for port in udp["spec"]["ports"]], [("UDP", 30684)])
+        self.assertEqual([one["spec"].get("sessionAffinity") for one in (tcp, udp)], [None, "ClientIP"])
+        for key in ("selector", "annotations"):
+            self.assertEqual(*below([tcp, udp], key))
+        self.assertIn({"port": 5684, "protocol": "UDP"}, manifest.find("NetworkPolicy")["spec"]["ingress"][1]["ports"])
+        for nodes in (manifest.set, manifest.find("Deployment")):
+            self.assertIn({"name": "coaps", "containerPort": 5684, "protocol": "UDP"}, next(below(nodes, "ports")))
+            self.assertEqual([one["value"] for one in next(below(nodes, "env")) if "COAPS" in one["name"]],
+                             ["*:5684", "/psk-coaps/keys"])
+            self.assertEqual({"/psk-coaps", "/tls"} & set(below(nodes, "mountPath")), {"/psk-coaps"})
+
+    def test_coap_alone_and_with_reused_values_leaves_no_service_without_ports(self):
+        manifest = helm.render("{listeners: {mqtt: {enabled: false}, coap: {enabled: true, port: null}},"
+                               " service: {coap: null, perPod: {enabled: true}}}")
+        self.assertEqual({one["metadata"]["name"]: one["spec"]["ports"][0]["port"] for one in manifest.all("Service")},
+                         {"godwit-admin": 9883, "godwit-nodes": 7000, "godwit-coap": 5683})
+
+    def test_the_certificate_names_the_service_for_coap(self):
+        manifest = helm.render("{listeners: {coaps: {enabled: true}},"
+                               " tls: {clients: {certManager: {enabled: true, issuerRef: {name: a}}}}}")
+        self.assertLess({"godwit", "godwit-coap"}, set(manifest.find("Certificate")["spec"]["dnsNames"]))
 
 
 if __name__ == "__main__":

@@ -35,8 +35,17 @@ listeners:
   wss: {enabled: true}
   http: {enabled: true}
   https: {enabled: true}
+  coaps: {enabled: true, pskSecretName: device-keys}
+  amqp: {enabled: true}
 tls:
   clients: {secretName: server, caSecretName: server}
+"""
+DEVICE_KEY = "0123456789abcdef"
+AMQP_RECEIVER = """
+import sys, proton.utils
+connection = proton.utils.BlockingConnection(sys.argv[1], allow_insecure_mechs=True)
+print(connection.create_receiver("hello").receive().body)
+connection.close()
 """
 LOGIN = ("-u", "admin", "--password-file", "/credentials/password", "-t", "hello", "-q", "1")
 
@@ -103,6 +112,7 @@ class ChartPods(unittest.TestCase):
         server, client = authority.issue("server", names="DNS:godwit"), authority.issue_client("a")
         paths = {"tls.crt": server.certificate, "tls.key": server.key, "ca.crt": authority.certificate}
         self.secrets["server"] = {key: pathlib.Path(path).read_text() for key, path in paths.items()}
+        self.secrets["device-keys"] = {"keys": f"admin:{DEVICE_KEY.encode().hex()}\n"}
         self.install(ALL_LISTENERS)
         self.follow_the_notes()
         trust = ("--ca-file", authority.certificate)
@@ -113,6 +123,9 @@ class ChartPods(unittest.TestCase):
         for door in ("http://godwit:8080", "https://godwit:8443"):
             curl = ("curl", "-sS", "--noproxy", "*", "--cacert", authority.certificate, "-u", login)
             self.assertIn("Hello from Godwit", output_of(*self.pods.inside(0, *curl, f"{door}/v1/topics/hello")))
+        for command in (("coap-client-openssl", "-u", "admin", "-k", DEVICE_KEY, "coaps://127.0.0.1/ps/hello"),
+                        ("/usr/bin/python3", "-c", AMQP_RECEIVER, f"amqp://{login}@godwit:5672")):
+            self.assertIn("Hello from Godwit", output_of(*self.pods.inside(0, *command)))
 
     def test_one_node_becomes_three_and_does_not_start_alone_afterwards(self):
         self.install(SMALL + "replicaCount: 1")

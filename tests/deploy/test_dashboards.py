@@ -45,6 +45,8 @@ class Queries(WatchedCluster):
     def test_every_query_has_an_answer(self):
         # Three panels have nothing to show without a certificate, an alert and a backup.
         self.use_tls(days=(-1, 2))
+        for node in self.nodes:
+            self.configure(node, {"listener.coap.bind": "127.0.0.1:0", "listener.amqp.bind": "127.0.0.1:0"})
         self.start_under_load()
         backup = run("backup", "--directory", str(self.nodes[1].folder), str(self.folder / "backup"))
         self.assertEqual(backup.returncode, 0, backup.stderr)

@@ -37,7 +37,7 @@ class Pages(unittest.TestCase):
     def test_every_option_exists(self):
         known = {re.match(r"[\w.]*", line)[0] for line in interface("options.txt")}
         for path in TEXTS:
-            named = set(re.findall(r"\b(?:access|cluster|http|limits|storage)\.(?!md\b|json\b)[a-z_]+", path.read_text()))
+            named = set(re.findall(r"\b(?:access|amqp|cluster|coap|http|limits|storage)\.(?!md\b|json\b)[a-z_]+", path.read_text()))
             self.assertEqual(named - known, set(), path.name)
 
     def test_the_table_of_alerts_is_that_of_the_rules(self):

@@ -19,6 +19,12 @@ HERE = pathlib.Path(__file__).resolve().parent
 TOP = HERE.parent.parent
 CONFIG = "/etc/godwit/godwit.toml"
 LOGIN = "-u alice -P secret"
+AMQP_RECEIVER = """
+import proton.utils
+connection = proton.utils.BlockingConnection("127.0.0.1")
+print(connection.create_receiver("kept").receive().body)
+connection.close()
+"""
 QUICK = {"DEB_BUILD_OPTIONS": "noautodbgsym", "DPKG_DEB_COMPRESSOR_LEVEL": "0"}
 
 
@@ -154,6 +160,20 @@ class Installed(unittest.TestCase):
         self.sh("systemctl stop godwit; mv /var/lib/godwit /srv/new; cp -a /srv/copy /var/lib/godwit")
         self.install(old)
         self.assertEqual((self.ready_version(), self.retained()), ("0.1.0", "old"))
+
+    def test_coap_and_the_amqp_process_work_in_the_sandbox_of_the_unit(self):
+        self.install(package())
+        self.sh(f"sed -i '/^password_file/a allow_anonymous = true' {CONFIG}")
+        self.sh(f"printf '[listener.coap]\\n[listener.amqp]\\n' >>{CONFIG}; systemctl restart godwit")
+        self.ready_version()
+        self.sh("coap-client-notls -m put -e whole coap://127.0.0.1/ps/kept")
+        self.assertIn("whole", self.sh(f"/usr/bin/python3 -c '{AMQP_RECEIVER}'"))
+        node = self.unit("MainPID")
+        filters = [int(self.sh(f"grep Seccomp_filters /proc/{pid}/status").split()[1])
+                   for pid in (node, self.sh(f"pgrep --parent {node}"))]
+        self.assertLess(*filters)
+        self.sh("systemctl stop godwit")
+        self.assertEqual(self.unit("Result"), "success")
 
     def test_a_taken_port_leaves_apt_whole_and_is_explained(self):
         self.sh("""cd /run/systemd/system

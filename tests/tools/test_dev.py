@@ -53,6 +53,16 @@ class FirstRun(CopyOfDev):
         self.assertRegex(done.stdout, r"100 %  \d+:\d\d gone, about 0:00 left")
         self.assertTrue(done.stdout.endswith("serve\n--development\n--bind\n127.0.0.1:1884\n"))
 
+    @needs_namespaces
+    def test_opens_the_other_protocols_whose_ports_are_free(self):
+        script = ("import socket, subprocess\n"
+                  "tcp, udp = socket.create_server(('', 8080)), socket.socket(type=socket.SOCK_DGRAM)\n"
+                  "udp.bind(('', 5683))\n"
+                  "subprocess.run(['./dev', 'run'])")
+        done = run("unshare", "--net", "python3", "-c", script, cwd=self.top)
+        self.assertRegex(done.stdout, "(?s)Port 8080 is taken.*Port 5683 is taken")
+        self.assertTrue(done.stdout.endswith("--development\n--set\nlistener.amqp.bind=localhost:5672\n"))
+
     def test_shows_the_errors_of_the_compiler(self):
         self.write("main.cc", "#error planted\n\n")
         self.assert_stops(run(self.dev, "run"), "error: #error planted", "FAILED after")

@@ -121,13 +121,24 @@ prepare_broker() {
   build_broker
 }
 
+# port_is_taken tcp|udp PORT. The state of a listener is 0A, and that of an unconnected UDP socket 07.
+port_is_taken() {
+  grep -qsE ":$(printf %04X "$2") [0:]+ 0[A7] " "/proc/net/$1" "/proc/net/${1}6"
+}
+
 verb_run() {
+  local listener kind protocol port
   prepare_broker
-  # Many programs listen on port 8080 (1F90), and that must not stop the first start.
-  if (($# == 0)) && ! grep -qsE ':1F90 [0:]+ 0A ' /proc/net/tcp /proc/net/tcp6; then
-    set -- --set listener.http.bind=localhost:8080
-  elif (($# == 0)); then
-    say "Port 8080 is taken. For the HTTP door, add --set listener.http.bind=localhost:PORT."
+  if (($# == 0)); then
+    # Other programs may have these ports, and that must not stop the first start.
+    for listener in "http tcp 8080" "coap udp 5683" "amqp tcp 5672"; do
+      read -r kind protocol port <<<"$listener"
+      if port_is_taken "$protocol" "$port"; then
+        say "Port $port is taken. For another one, add --set listener.$kind.bind=localhost:PORT."
+      else
+        set -- "$@" --set "listener.$kind.bind=localhost:$port"
+      fi
+    done
   fi
   say "starting: build/release/bin/godwit serve --development $*"
   say "Ctrl-C stops it. Its two \`hint\` lines are commands to try in other terminals."

@@ -163,6 +163,45 @@ rows:
       lines:
         "{{action}}": rate(godwit_authorization_denied_total[$__rate_interval])
 
+  CoAP and AMQP:
+    - title: Devices and links
+      help: The limits are `coap.devices_max`, `coap.dtls_peers_max` and `amqp.connections_max`.
+      empty: No such listener
+      lines:
+        CoAP devices: godwit_coap_devices
+        CoAP observations: godwit_coap_observations
+        DTLS peers: godwit_dtls_peers
+        AMQP connections: godwit_amqp_connections
+        AMQP links: godwit_amqp_links
+    - title: Requests and messages
+      help: Many retransmissions mean a lossy network, or a `coap.ack_timeout_milliseconds` below the round trip.
+      unit: rate
+      sparse: true
+      lines:
+        CoAP requests: sum(rate(godwit_coap_requests_total[$__rate_interval]))
+        CoAP notifications: rate(godwit_coap_notifications_total[$__rate_interval])
+        CoAP retransmissions: rate(godwit_coap_retransmissions_total[$__rate_interval])
+        AMQP received: rate(godwit_amqp_messages_received_total[$__rate_interval])
+        AMQP sent: rate(godwit_amqp_messages_sent_total[$__rate_interval])
+    - title: CoAP errors
+      help: docs/coap.md explains the refusals. A device is unreachable if it sleeps, or if a NAT has forgotten it.
+      unit: rate
+      sparse: true
+      lines:
+        "refused: {{reason}}": rate(godwit_coap_refused_total[$__rate_interval])
+        "handshake {{outcome}}": rate(godwit_dtls_handshakes_total{outcome!="done"}[$__rate_interval])
+        "datagram dropped: {{reason}}": rate(godwit_udp_dropped_total[$__rate_interval])
+        unreachable: rate(godwit_coap_unreachable_total[$__rate_interval])
+    - title: AMQP errors
+      help: docs/amqp.md explains the refusals. A failure of the AMQP process closes all AMQP connections of the node.
+      unit: rate
+      sparse: true
+      lines:
+        "refused: {{reason}}": rate(godwit_amqp_refusals_total[$__rate_interval])
+        "cut: {{reason}}": rate(godwit_amqp_connections_cut_total[$__rate_interval])
+        "process: {{reason}}": rate(godwit_amqp_process_failures_total[$__rate_interval])
+        rejected by receivers: rate(godwit_amqp_messages_rejected_total[$__rate_interval])
+
   Operation:
     - title: Not ready
       help: The reason for which `/readyz` answers 503. docs/clustering.md explains each one.

@@ -52,7 +52,10 @@ Version 0.2 ignores these variables, but would refuse the options in its file.
 {{- if .proxyProtocol }}
 - {name: {{ $prefix }}__PROXY_PROTOCOL, value: "true"}
 {{- end }}
-{{- if .tls }}
+{{- if .pskSecretName }}
+- {name: {{ $prefix }}__PSK_FILE, value: /psk-{{ .portName }}/keys}
+{{- end }}
+{{- if and .tls (include "godwit.tlsSecretName" (list $ "clients")) }}
 - {name: {{ $prefix }}__CERTIFICATE_FILE, value: /tls/tls.crt}
 - {name: {{ $prefix }}__KEY_FILE, value: /tls/tls.key}
 {{- $asksClients := ne (dig "listener" .section "client_certificates" "off" ($.Values.config | default dict)) "off" }}

@@ -29,7 +29,7 @@ spec:
         {{- with .Values.extraEnv }}{{ toYaml . | nindent 8 }}{{ end }}
       ports:
         {{- range include "godwit.listeners" . | fromYaml }}
-        - {name: {{ .portName }}, containerPort: {{ .containerPort }}}
+        - {name: {{ .portName }}, containerPort: {{ .containerPort }}{{ with .protocol }}, protocol: {{ . }}{{ end }}}
         {{- end }}
         - {name: cluster, containerPort: 7000}
         - {name: http, containerPort: 9883}

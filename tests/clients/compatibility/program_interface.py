@@ -255,6 +255,8 @@ def page_of_a_wait(cluster):
 
 
 CONFIG = "sys_interval_seconds = 1\n[storage]\nballast_bytes = 4096\nshards = 4\n[mqtt]\nclient_events = true\n"
+# The metrics of these gateways need a listener.
+CONFIG += '[listener.coap]\nbind = "127.0.0.1:0"\n[listener.amqp]\nbind = "127.0.0.1:0"\n'
 
 
 def ask():

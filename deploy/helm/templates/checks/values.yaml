@@ -15,14 +15,16 @@
 {{- $sections := list "tcp" }}
 {{- $ports := list }}
 {{- range $name, $listener := include "godwit.listeners" . | fromYaml }}
-  {{- if and $listener.tls (not (include "godwit.tlsSecretName" (list $ "clients"))) }}
-    {{- fail (printf "listeners.%s needs tls.clients.secretName or tls.clients.certManager." $name) }}
+  {{- if and $listener.tls (not $listener.pskSecretName) (not (include "godwit.tlsSecretName" (list $ "clients"))) }}
+    {{- $keys := hasKey $listener "pskSecretName" | ternary ", or its pskSecretName" "" }}
+    {{- fail (printf "listeners.%s needs tls.clients.secretName or tls.clients.certManager%s." $name $keys) }}
   {{- end }}
-  {{- if has $listener.port $ports }}
+  {{- $port := pick $listener "port" "protocol" }}
+  {{- if has $port $ports }}
     {{- fail (printf "listeners.%s.port is that of another listener." $name) }}
   {{- end }}
   {{- $sections = append $sections $listener.section }}
-  {{- $ports = append $ports $listener.port }}
+  {{- $ports = append $ports $port }}
 {{- else }}
   {{- fail "No client could connect: enable one of listeners." }}
 {{- end }}

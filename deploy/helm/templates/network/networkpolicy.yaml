@@ -19,6 +19,9 @@ spec:
     - ports:
         {{- range include "godwit.listeners" . | fromYaml }}
         - port: {{ .containerPort }}
+          {{- with .protocol }}
+          protocol: {{ . }}
+          {{- end }}
         {{- end }}
       {{- with .Values.networkPolicy.clientsFrom }}
       from: {{- append . $testPod | toYaml | nindent 8 }}

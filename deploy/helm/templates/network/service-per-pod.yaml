@@ -1,4 +1,4 @@
-{{- if .Values.service.perPod.enabled }}
+{{- if and .Values.service.perPod.enabled (include "godwit.listenersOn" (list . "TCP") | fromYaml) }}
 {{- range until (int .Values.replicaCount) }}
 {{- $pod := include "godwit.podName" (list $ .) }}
 ---

@@ -13,7 +13,15 @@ credentials: {name: {{ include "godwit.name" (list . "credentials") }}, maker: c
 admin: {name: {{ quote . }}, maker: user, keys: [tokens]}
 {{- end }}
 
-{{- if or .Values.listeners.mqtts.enabled .Values.listeners.wss.enabled .Values.listeners.https.enabled }}
+{{- $hasTls := false }}
+{{- range include "godwit.listeners" . | fromYaml }}
+{{- $hasTls = or $hasTls .tls false }}
+{{- if .pskSecretName }}
+psk-{{ .portName }}: {name: {{ quote .pskSecretName }}, maker: user, keys: [keys]}
+{{- end }}
+{{- end }}
+
+{{- if and $hasTls (include "godwit.tlsSecretName" (list . "clients")) }}
 tls:
   name: {{ include "godwit.tlsSecretName" (list . "clients") | quote }}
   maker: {{ .Values.tls.clients.certManager.enabled | ternary "cert-manager" "user" }}

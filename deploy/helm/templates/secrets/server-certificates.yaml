@@ -1,6 +1,12 @@
-{{- $service := include "godwit.fullname" . }}
-{{- $qualified := printf "%s.%s.svc" $service .Release.Namespace }}
-{{- $serviceNames := list $service $qualified (printf "%s.%s" $qualified .Values.clusterDomain) }}
+{{- $services := list (include "godwit.fullname" .) }}
+{{- if (.Values.listeners.coaps).enabled }}
+  {{- $services = append $services (include "godwit.name" (list . "coap")) }}
+{{- end }}
+{{- $serviceNames := list }}
+{{- range $service := $services }}
+  {{- $qualified := printf "%s.%s.svc" $service $.Release.Namespace }}
+  {{- $serviceNames = concat $serviceNames (list $service $qualified (printf "%s.%s" $qualified $.Values.clusterDomain)) }}
+{{- end }}
 {{- range $purpose, $ingress := dict "clients" .Values.ingress.websocket "admin" .Values.ingress.admin }}
 {{- $request := (get $.Values.tls $purpose).certManager }}
 {{- if $request.enabled }}
