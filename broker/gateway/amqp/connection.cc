@@ -1,0 +1,62 @@
+#include "broker/gateway/amqp/connection.h"
+
+#include <utility>
+
+#include "broker/gateway/amqp/translator.h"
+
+namespace godwit::amqp {
+
+Connection::Connection(const Settings& settings, Counters& counters, Port& port, Origin origin,
+                       Instant now)
+    : translator_(std::make_unique<Translator>(settings, counters, port, std::move(origin), now)) {}
+
+Connection::~Connection() = default;
+
+void Connection::receive(ByteView bytes, Instant now) { translator_->advance(now, bytes); }
+
+bool Connection::wants_input() const { return translator_->wants_input(); }
+
+void Connection::lost(Instant now) {
+  translator_->context().is_lost = true;
+  translator_->advance(now);
+}
+
+ByteView Connection::output() const { return translator_->context().engine.output(); }
+
+void Connection::sent(std::size_t count, Instant now) {
+  const bool was_full = output().size() >= Limits::kWaitingBytes;
+  translator_->context().engine.sent(count);
+  if (was_full) {
+    translator_->advance(now);
+  }
+}
+
+void Connection::receive_mqtt(MqttId id, ByteView bytes, Instant now) {
+  Context& context = translator_->context();
+  if (const auto found = context.uplinks.find(id); found != context.uplinks.end()) {
+    context.now = now;
+    found->second->receive(bytes);
+    translator_->advance(now);
+  }
+}
+
+void Connection::mqtt_lost(MqttId id, Instant now) {
+  Context& context = translator_->context();
+  if (const auto found = context.uplinks.find(id); found != context.uplinks.end()) {
+    found->second->lost();
+    translator_->advance(now);
+  }
+}
+
+void Connection::tick(Instant now) { translator_->advance(now); }
+
+Instant Connection::next_deadline() const { return translator_->context().deadline; }
+
+void Connection::stop(Instant now) {
+  translator_->context().now = now;
+  translator_->stop();
+}
+
+bool Connection::is_finished() const { return translator_->is_finished(); }
+
+}  // namespace godwit::amqp

@@ -1,0 +1,73 @@
+// A ReceiverLink hands the messages of a subscription to a client, and acknowledges each to the
+// broker when the client has accepted it.
+//
+//   broker ─► waiting ─ credit ─► sent ─ accepted ─► PUBACK
+//                ▲                 │ └── rejected ─► rejected_topic ─► PUBACK
+//                └─── delayed ◄────┘ released
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <list>
+
+#include "broker/gateway/amqp/links/link.h"
+#include "broker/gateway/amqp/links/subscription.h"
+
+namespace godwit::amqp {
+
+class ReceiverLink final : public Link {
+ public:
+  ReceiverLink(Context& context, Publisher& publisher, pn_link_t* link, const LinkRequest& request);
+  ~ReceiverLink() override { context_.held_bytes -= reported_bytes_; }
+
+  Verdict delivery_changed(pn_delivery_t* delivery) override;
+
+ private:
+  struct Held {
+    Message message;
+    Member* member = nullptr;  // It is null at QoS 0.
+    mqtt::PacketId id = mqtt::kNoPacketId;
+    std::uint32_t delivery_count = 0;
+    Instant expires = kNever;
+    Instant delayed_until = {};
+    std::list<Held>::iterator place;
+  };
+
+  void serve() override;
+  bool wind_up() override;
+  void close_uplinks() override { subscription_.close(); }
+
+  void take(Member& member, const mqtt::Publish& publish);
+  void forget(const Member& member);
+  void send_waiting();
+  void send(Held& held, ByteView sections);
+  void finish(Held& held);
+  void release(Held& held);
+  void reject(Held& held);
+  void fit_durable_member();
+  void fit_member();
+  void answer_drain();
+  void bound_memory();
+  [[nodiscard]] std::size_t credit() const;
+  [[nodiscard]] bool can_give_back() const {
+    return subscription_.is_shared() && !subscription_.is_durable();
+  }
+
+  Subscription subscription_;
+  const bool accepts_by_default_;
+  bool is_attached_ = false;
+  std::list<Held> waiting_;
+  std::list<Held> sent_;
+  std::list<Held> delayed_;
+  std::size_t rejecting_ = 0;  // This many of the sent messages are on their way to rejected_topic.
+  std::size_t waiting_bytes_ = 0;
+  std::size_t held_bytes_ = 0;      // This counts all three lists.
+  std::size_t reported_bytes_ = 0;  // This is the link's part of Context::held_bytes.
+  std::uint64_t last_tag_ = 0;
+  std::uint32_t give_backs_ = 0;  // An accepted message resets it.
+  Instant give_back_at_ = kNever;
+  Instant starved_at_ = kNever;
+  Instant drained_at_ = kNever;
+};
+
+}  // namespace godwit::amqp

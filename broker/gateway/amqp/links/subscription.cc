@@ -1,0 +1,187 @@
+#include "broker/gateway/amqp/links/subscription.h"
+
+#include <proton/connection.h>
+
+#include "base/encoding/big_endian.h"
+#include "base/encoding/hex.h"
+#include "base/encoding/percent.h"
+#include "base/encoding/siphash.h"
+
+namespace godwit::amqp {
+namespace {
+
+// Stored sessions have these ids, so neither the form nor the keys may change.
+std::string durable_id_of(const Context& context, std::string_view link_name,
+                          std::string_view address) {
+  const char* container = pn_connection_remote_container(context.engine.connection());
+  const std::string user = context.certificate_name.empty()
+                               ? context.credentials.user_name.value_or("")
+                               : context.certificate_name;
+  std::string id = std::string(kClientPrefix) + percent_encoded(user) + "/" +
+                   percent_encoded(container == nullptr ? "" : container) + "/" +
+                   percent_encoded(link_name);
+  if (!address.empty()) {
+    id.append("/").append(percent_encoded(address));
+  }
+  const std::size_t bytes_max =
+      std::min<std::size_t>(context.settings.client_id_bytes_max, UINT16_MAX);
+  if (id.size() <= bytes_max) {
+    return id;
+  }
+  Bytes hash;
+  put_big_endian(hash, siphash({.k0 = 1}, as_bytes(id)), 8);
+  put_big_endian(hash, siphash({.k0 = 2}, as_bytes(id)), 8);
+  const std::string tail = "=" + to_hex(hash);
+  id.resize(std::max(bytes_max, kClientPrefix.size() + tail.size()) - tail.size());
+  return id + tail;
+}
+
+}  // namespace
+
+Subscription::Subscription(Context& context, const LinkRequest& request, std::string_view link_name)
+    : context_(context),
+      address_(request.address),
+      filter_(mqtt::TopicFilter::from_checked(address_)) {
+  if (request.is_durable) {
+    // A filter that no identifier can describe has a session of its own. So a link with another
+    // address never takes, and drops, the messages of a group.
+    identifier_ = is_shared() ? 0 : wildcards_of(address_);
+    durable_id_ = durable_id_of(context, link_name, identifier_ == 0 ? filter_.text() : "");
+  }
+}
+
+bool Subscription::can_rejoin() const {
+  return current().uplink.is_subscribed() && context_.former_members < context_.settings.links_max;
+}
+
+void Subscription::join(std::size_t window) {
+  auto settings = client_settings(context_, durable_id_);
+  settings.limits.receive_maximum =
+      static_cast<std::uint16_t>(std::clamp<std::size_t>(window, 1, Limits::kWindow));
+  if (is_durable()) {
+    close();
+    settings.clean_start = false;
+    settings.adopts_session = true;
+    settings.session_expiry_seconds = context_.settings.session_expiry_seconds;
+  } else {
+    settings.client_id = context_.client_id + "." + std::to_string(context_.last_uplink);
+  }
+  context_.former_members += has_joined() ? 1U : 0U;
+  Member& member = members_.emplace_back(context_, settings);
+  member.uplink.on_message = [this, &member](const mqtt::Publish& publish) {
+    take(member, publish);
+  };
+}
+
+Verdict Subscription::advance() {
+  for (const Member& member : members_) {
+    if (member.uplink.failure()) {
+      return fail(*member.uplink.failure());
+    }
+  }
+  if (!current().uplink.is_subscribed()) {
+    return subscribe(members_.back());
+  }
+  for (auto next = members_.begin(); &*next != &current();) {
+    const auto former = next++;
+    if (former->with_client == 0) {
+      remove(former);
+    } else if (!former->has_left) {
+      former->has_left =
+          former->uplink.client().unsubscribe({&filter_, 1}, context_.now).has_value();
+    }
+  }
+  return {};
+}
+
+Verdict Subscription::subscribe(Member& member) {
+  if (!member.uplink.client().online() || std::exchange(member.has_asked, true)) {
+    return {};
+  }
+  const mqtt::FilterRequest request{filter_,
+                                    {.qos = mqtt::Qos::kAtLeastOnce,
+                                     .retain_as_published = true,
+                                     .retain_handling = mqtt::RetainHandling::kSendIfNew}};
+  if (const auto id = member.uplink.client().subscribe({&request, 1}, identifier_, context_.now);
+      !id) {
+    return fail(refusal_of(id.error()));
+  }
+  return {};
+}
+
+void Subscription::take(Member& member, const mqtt::Publish& publish) {
+  if (identifier_ == 0 || member.uplink.has_new_session() || drop_former_filters(member, publish)) {
+    on_message(member, publish);
+  } else {
+    member.uplink.acknowledge(publish.packet_id);
+  }
+}
+
+// Returns whether the message also matches the link's own filter.
+bool Subscription::drop_former_filters(Member& member, const mqtt::Publish& publish) {
+  const bool is_wanted = mqtt::matches(filter_, publish.topic);
+  auto walk = publish.properties.walk();
+  for (mqtt::Property one; walk.next(one);) {
+    if (one.id != mqtt::PropertyId::kSubscriptionIdentifier ||
+        (is_wanted && one.number == identifier_)) {
+      continue;
+    }
+    const std::string text = filter_from(one.number, publish.topic.text());
+    if (text == dropped_filter_ || text == address_ ||
+        mqtt::TopicFilter::check(text, context_.settings.codec)) {
+      continue;
+    }
+    const auto former = mqtt::TopicFilter::from_checked(text);
+    if (member.uplink.client().unsubscribe({&former, 1}, context_.now)) {
+      dropped_filter_ = text;
+    }
+  }
+  return is_wanted;
+}
+
+void Subscription::pause(bool is_paused) {
+  for (Member& member : members_) {
+    // A successor has to read its SUBACK, and it has no messages before that.
+    const bool is_joining = !member.uplink.is_subscribed() && member.uplink.unacknowledged() == 0;
+    member.uplink.pause(is_paused && !is_joining);
+  }
+}
+
+std::size_t Subscription::unread_bytes() const {
+  std::size_t sum = 0;
+  for (const Member& member : members_) {
+    sum += member.uplink.unread_bytes();
+  }
+  return sum;
+}
+
+// A DISCONNECT could end the session too, but only a CONNACK tells that it is gone.
+Result<bool, Refusal> Subscription::erase() {
+  if (!eraser_) {
+    close();
+    eraser_ = std::make_unique<Uplink>(context_, client_settings(context_, durable_id_));
+  }
+  if (eraser_->failure()) {
+    return fail(*eraser_->failure());
+  }
+  return eraser_->client().online();
+}
+
+void Subscription::close() {
+  while (has_joined()) {
+    remove(members_.begin());
+  }
+  if (eraser_) {
+    eraser_->close();
+  }
+}
+
+void Subscription::remove(std::list<Member>::iterator member) {
+  // A link that was refused leaves no empty session behind.
+  member->uplink.close(member->uplink.has_new_session() && !member->uplink.is_subscribed());
+  on_gone(*member);
+  members_.erase(member);
+  context_.former_members -= has_joined() ? 1U : 0U;
+}
+
+}  // namespace godwit::amqp

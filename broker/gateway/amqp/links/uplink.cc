@@ -1,0 +1,183 @@
+#include "broker/gateway/amqp/links/uplink.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/mqtt/codec/encoder.h"
+
+namespace godwit::amqp {
+namespace {
+
+Reason reason_of(mqtt::ReasonCode code) {
+  using mqtt::ReasonCode;
+  switch (code) {
+    case ReasonCode::kBadUserNameOrPassword:
+    case ReasonCode::kNotAuthorized:
+    case ReasonCode::kBanned:
+    case ReasonCode::kBadAuthenticationMethod:
+      return Reason::kNotAuthorized;
+    case ReasonCode::kQuotaExceeded:
+    case ReasonCode::kMessageRateTooHigh:
+    case ReasonCode::kConnectionRateExceeded:
+      return Reason::kQuotaExceeded;
+    case ReasonCode::kTopicFilterInvalid:
+    case ReasonCode::kTopicNameInvalid:
+    case ReasonCode::kClientIdentifierNotValid:
+      return Reason::kBadAddress;
+    case ReasonCode::kPayloadFormatInvalid:
+      return Reason::kBadMessage;
+    case ReasonCode::kPacketTooLarge:
+      return Reason::kTooLarge;
+    case ReasonCode::kSharedSubscriptionsNotSupported:
+    case ReasonCode::kWildcardSubscriptionsNotSupported:
+      return Reason::kNotSupported;
+    default:
+      return Reason::kUnavailable;
+  }
+}
+
+}  // namespace
+
+Refusal refusal_of(mqtt::ReasonCode code, std::string_view what) {
+  return {reason_of(code), std::string("the broker has refused ")
+                               .append(what)
+                               .append(": ")
+                               .append(mqtt::reason_code_name(code))};
+}
+
+Refusal refusal_of(client::RequestError error) {
+  const Reason other =
+      error == client::RequestError::kOffline ? Reason::kUnavailable : Reason::kNotSupported;
+  return {error == client::RequestError::kTooLarge ? Reason::kTooLarge : other,
+          std::string(client::request_error_text(error))};
+}
+
+client::ClientSettings client_settings(const Context& context, std::string client_id) {
+  client::ClientSettings settings;
+  settings.client_id = std::move(client_id);
+  settings.user_name = context.credentials.user_name;
+  settings.password = context.credentials.password;
+  settings.acknowledges_late = true;
+  settings.connects_once = true;
+  settings.keep_alive_seconds = 0;
+  settings.limits.in_flight_max = Limits::kCredit;
+  settings.limits.output_bytes_max = SIZE_MAX;  // The port takes all output in each round.
+  return settings;
+}
+
+Uplink::Uplink(Context& context, client::ClientSettings settings)
+    : context_(context), id_(MqttId{++context.last_uplink}), client_(std::move(settings)) {
+  context_.uplinks.emplace(id_, this);
+  context_.port.open_mqtt(id_);
+  client_.connect(context_.now);
+}
+
+void Uplink::receive(ByteView bytes) {
+  if (input_.empty()) {
+    return append(input_, bytes.subspan(client_.receive(bytes, context_.now, *this)));
+  }
+  append(input_, bytes);
+  if (const std::size_t used = client_.receive(input_, context_.now, *this); used > 0) {
+    input_ = Bytes(input_.begin() + static_cast<std::ptrdiff_t>(used), input_.end());
+  }
+}
+
+void Uplink::lost() {
+  is_open_ = false;
+  context_.uplinks.erase(id_);
+  client_.lost(*this);
+}
+
+void Uplink::flush() {
+  if (context_.is_due(client_.next_deadline())) {
+    client_.tick(context_.now, *this);
+    context_.deadline = context_.now;  // The owner has to see what came of it.
+  }
+  if (const ByteView output = client_.output(); !output.empty()) {
+    context_.port.write_mqtt(id_, output);
+    client_.sent(output.size(), context_.now);
+  }
+}
+
+void Uplink::pause(bool is_paused) {
+  if (is_open_ && std::exchange(is_paused_, is_paused) != is_paused) {
+    context_.port.pause_mqtt(id_, is_paused);
+  }
+}
+
+void Uplink::acknowledge(mqtt::PacketId id) {
+  client_.acknowledge(id, context_.now);
+  if (auto* found = std::ranges::find(arrivals_, id, &Arrival::id); found != arrivals_.end()) {
+    found->is_done = true;
+  }
+  while (!arrivals_.empty() && arrivals_.front().is_done) {
+    arrivals_.pop_front();
+  }
+}
+
+void Uplink::close(bool ends_session) {
+  if (!is_open_) {
+    return;
+  }
+  if (client_.online()) {
+    Bytes last(client_.output().begin(), client_.output().end());
+    // The messages before these will never be acknowledged. Godwit takes PUBACKs in any order, so
+    // what the client has accepted need not come again.
+    for (const Arrival& arrival : arrivals_) {
+      if (arrival.is_done) {
+        mqtt::encode(mqtt::PublishAck{.packet_id = arrival.id, .properties = {}},
+                     mqtt::ProtocolVersion::k5_0, last);
+      }
+    }
+    Bytes properties;
+    if (ends_session) {
+      mqtt::PropertiesWriter(properties).number(mqtt::PropertyId::kSessionExpiryInterval, 0);
+    }
+    mqtt::encode(mqtt::Disconnect{.properties = mqtt::PropertiesView::from_checked(properties)},
+                 mqtt::ProtocolVersion::k5_0, last);
+    context_.port.write_mqtt(id_, last);
+  }
+  client_.disconnect();
+  is_open_ = false;
+  context_.uplinks.erase(id_);
+  context_.port.close_mqtt(id_);
+}
+
+void Uplink::connected(const client::Connected& event) {
+  has_new_session_ = !event.session_present;
+}
+
+void Uplink::refused(const client::Refusal& refusal) {
+  failure_ = refusal_of(refusal.reason, "the login");
+}
+
+void Uplink::message(const mqtt::Publish& publish) {
+  if (publish.qos == mqtt::Qos::kAtLeastOnce) {
+    arrivals_.push_back({publish.packet_id});
+  }
+  if (on_message) {
+    on_message(publish);
+  }
+}
+
+void Uplink::subscribed(mqtt::PacketId /*id*/, ByteView reason_codes) {
+  const auto code = static_cast<mqtt::ReasonCode>(reason_codes.front());
+  is_subscribed_ = !mqtt::is_error(code);
+  if (!is_subscribed_) {
+    failure_ = refusal_of(code, "the subscription");
+  }
+}
+
+void Uplink::disconnected(const client::Ending& ending) {
+  if (ending.by != client::EndedBy::kServer) {
+    failure_ = {Reason::kUnavailable, "the connection to the broker has ended"};
+  } else if (ending.reason == mqtt::ReasonCode::kSessionTakenOver) {
+    failure_ = {Reason::kStolen, "the link was attached on another connection"};
+  } else {
+    failure_ = {
+        Reason::kEndedByBroker,
+        std::string("the broker has ended it: ").append(mqtt::reason_code_name(ending.reason))};
+  }
+}
+
+}  // namespace godwit::amqp
