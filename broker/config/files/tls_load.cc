@@ -6,10 +6,12 @@
 #include <algorithm>
 #include <cstdint>
 #include <ctime>
+#include <map>
 #include <utility>
 
 #include "broker/config/listener_kind.h"
 #include "broker/net/layers/tls/pem_file.h"
+#include "broker/net/layers/tls/psk_file.h"
 #include "broker/net/layers/tls/tls_file.h"
 
 namespace godwit::config {
@@ -42,7 +44,22 @@ class PemReader {
             .key_password = config.key_password};
   }
 
+  // Listeners that name one file share its keys.
+  std::shared_ptr<const net::PreSharedKeys> read_keys(const std::string& file) {
+    std::shared_ptr<const net::PreSharedKeys>& shared = keys_[file];
+    if (shared == nullptr) {
+      auto keys = net::read_psk_file(file);
+      if (!keys) {
+        add_problems(keys.error(), problems_);
+      }
+      shared = std::make_shared<const net::PreSharedKeys>(
+          std::move(keys).value_or(net::PreSharedKeys()));
+    }
+    return shared;
+  }
+
  private:
+  std::map<std::string, std::shared_ptr<const net::PreSharedKeys>> keys_;
   Problems& problems_;
   std::vector<std::string>& warnings_;
 };
@@ -50,7 +67,13 @@ class PemReader {
 net::TlsServerSettings read_settings(const ListenerKind& kind, const TlsListenerConfig& tls,
                                      PemReader& reader) {
   net::TlsServerSettings settings;
-  settings.certificate = reader.read(tls.certificate);
+  if (!tls.psk_file.empty()) {
+    settings.keys = reader.read_keys(tls.psk_file);
+  }
+  if (tls.psk_file.empty() || !tls.certificate.certificate_file.empty()) {
+    settings.certificate = reader.read(tls.certificate);
+  }
+  settings.is_for_datagrams = kind.uses_udp();
   settings.minimum_version = tls.minimum_version;
   settings.client_certificates = tls.client_certificates;
   settings.identity = tls.identity;
@@ -60,8 +83,11 @@ net::TlsServerSettings read_settings(const ListenerKind& kind, const TlsListener
       settings.crl = reader.read(tls.crl_file);
     }
   }
-  settings.application_protocol =
-      kind.websocket || kind.gateway == gateway::GatewayId::kHttp ? "http/1.1" : "mqtt";
+  if (kind.websocket || kind.gateway == gateway::GatewayId::kHttp) {
+    settings.application_protocol = "http/1.1";
+  } else if (kind.gateway == gateway::GatewayId::kNone) {
+    settings.application_protocol = "mqtt";
+  }
   return settings;
 }
 
@@ -186,6 +212,7 @@ std::string tls_files_stamp(const Config& config) {
       add(listener.tls.certificate.key_file);
       add(listener.tls.client_ca_file);
       add(listener.tls.crl_file);
+      add(listener.tls.psk_file);
     }
   });
   add(config.http.certificate.certificate_file);
@@ -196,6 +223,12 @@ std::string tls_files_stamp(const Config& config) {
     add(config.cluster.ca_file);
   }
   return stamp;
+}
+
+bool uses_tls(const Certificates& certificates) {
+  return certificates.cluster.judged != nullptr || certificates.http != nullptr ||
+         std::ranges::any_of(certificates.listeners,
+                             [](const auto& one) { return one != nullptr; });
 }
 
 std::int64_t first_expiry_seconds(const Certificates& certificates) {

@@ -38,6 +38,8 @@ struct Certificates {
 // or by a changed symbolic link (as with mounted secrets). A missing file has a stamp too.
 [[nodiscard]] std::string tls_files_stamp(const Config& config);
 
+[[nodiscard]] bool uses_tls(const Certificates& certificates);
+
 // Returns the earliest expiry of the certificates, in seconds since 1970, or 0 if there is none.
 [[nodiscard]] std::int64_t first_expiry_seconds(const Certificates& certificates);
 

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "base/result.h"
-#include "broker/net/accept/listen_error.h"
+#include "broker/net/sockets/listen_error.h"
 
 namespace godwit::net {
 

@@ -16,7 +16,7 @@
 
 #include "base/check.h"
 #include "broker/net/accept/acceptor.h"
-#include "broker/net/accept/address.h"
+#include "broker/net/sockets/address.h"
 
 namespace godwit::net {
 namespace {

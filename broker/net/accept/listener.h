@@ -16,10 +16,10 @@
 #include "base/result.h"
 #include "base/telemetry/log.h"
 #include "broker/net/accept/distributor.h"
-#include "broker/net/accept/listen_error.h"
 #include "broker/net/accept/service_thread.h"
 #include "broker/net/layers/server_layers.h"
 #include "broker/net/probe.h"
+#include "broker/net/sockets/listen_error.h"
 #include "broker/net/sockets/owned_socket.h"
 
 namespace godwit::net {

@@ -49,6 +49,8 @@ class Handshakes {
   void opened(front::ConnectionIndex index, Instant now);
 
   void begin_turn() { spent_ = Duration::zero(); }
+  // The handshakes of DTLS get the rest of the turn's time.
+  [[nodiscard]] Duration time_left() const { return kTimePerTurn - spent_; }
   void follow(std::optional<std::size_t> departures) { pace_.follow(departures); }
   // Returns whether the connection's input may be read in this turn. If not, it is postponed.
   [[nodiscard]] bool may_step(front::ConnectionIndex index, Instant now);

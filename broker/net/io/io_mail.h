@@ -14,6 +14,7 @@
 #include "broker/front/front.h"
 #include "broker/front/state/pending_connect.h"
 #include "broker/gateway/gateway.h"
+#include "broker/net/datagrams/datagram_setup.h"
 #include "broker/net/layers/stream.h"
 #include "broker/net/sockets/owned_socket.h"
 #include "broker/net/sockets/rest.h"
@@ -77,7 +78,7 @@ struct Stop {
 };
 
 using IoMail = std::variant<front::MailBatch, NewSocket, HandedOver, AuthenticationDone,
-                            InternalPublishes, FrontCall, ShardAnswers, Stop>;
+                            InternalPublishes, FrontCall, ShardAnswers, DatagramSetup, Stop>;
 using IoMailbox = Mailbox<IoMail>;
 
 }  // namespace godwit::net

@@ -61,6 +61,10 @@ bool IoThread::turn(Duration longest) {
   shake_hands_put_off(turn);
   // Held-back input has its own time budget, so the time for events starts now.
   handle(woken.events, resumed ? needs_.clock.now() : turn.now, turn);
+  if (datagrams_ != nullptr && !stalled_) {
+    gateways_.clients().set_now(turn.now);
+    datagrams_->shake_hands(turn.now, handshakes_.time_left());
+  }
   // Socket slots are filled only from here on, so no event of this wait can refer to a new
   // connection. With a reduced events_max_, the mailbox's wake-up may be among the events not yet
   // reported.
@@ -98,6 +102,7 @@ Duration IoThread::wait_time(Instant now, Duration longest) {
   const Instant due =
       std::min({needs_.front.next_deadline(), closer_.next_deadline(), handshakes_.next_deadline(),
                 unread_logins_.empty() ? kNever : unread_logins_.front().due, drained_by_,
+                datagrams_ == nullptr ? kNever : datagrams_->next_deadline(),
                 needs_.shards.next_deadline(), gateways_.next_deadline()});
   // An earlier alarm stays set: it costs only one turn, and deadlines mostly move later.
   if (due == kNever || alarm_at_ <= due) {
@@ -141,6 +146,13 @@ void IoThread::handle(std::span<const Poller::Event> events, Instant since, fron
 }
 
 void IoThread::handle(const Poller::Event& event, front::Turn& turn) {
+  if (Datagrams::has_key(event.key)) {
+    if (!stalled_) {
+      gateways_.clients().set_now(turn.now);
+      datagrams_->read(event.key, turn.now);
+    }
+    return;
+  }
   const ConnectionIndex index(event.key);
   const Socket& socket = sockets_.at(index);
   // Each step may close the connection.
@@ -208,8 +220,14 @@ void IoThread::handle_readable(ConnectionIndex index, bool hung_up, front::Turn&
 void IoThread::read(ConnectionIndex index, front::Turn& turn) {
   reader_.read(index, turn);
   const Socket& socket = sockets_.at(index);
-  if (socket.stream != nullptr && !socket.stream->unsent().empty()) {
-    flush_answer_of_stream(index, turn);
+  if (socket.stream == nullptr || socket.stream->unsent().empty()) {
+    return;
+  }
+  post_mail();  // Mail goes first, as in finish_turn: the flush may send acknowledgements.
+  if (stalled_) {
+    sockets_.set_writing(index, true);
+  } else {
+    flusher_.flush(index, turn);
   }
 }
 
@@ -235,15 +253,6 @@ void IoThread::pace_newcomers() {
     is_pacing_ = departures.has_value();
     handshakes_.follow(departures);
     needs_.authentication.follow(departures);
-  }
-}
-
-void IoThread::flush_answer_of_stream(ConnectionIndex index, front::Turn& turn) {
-  post_mail();  // Mail goes first, as in finish_turn: the flush may send acknowledgements.
-  if (stalled_) {
-    sockets_.set_writing(index, true);
-  } else {
-    flusher_.flush(index, turn);
   }
 }
 
@@ -310,6 +319,9 @@ void IoThread::finish_turn(front::Turn& turn) {
     needs_.shards.exchange(nothing, shard_answers_, turn.now);
   } else if (!gateways_.clients().leaving().empty()) {
     mover_.send_off(mailboxes_, turn);
+  }
+  if (datagrams_ != nullptr && !stalled_) {
+    datagrams_->flush(turn.now);
   }
 }
 
@@ -399,8 +411,9 @@ void IoThread::carry_out(front::ResumeInput& effect, front::Turn& /*turn*/) {
 }
 
 void IoThread::end_if_drained(Instant now) {
-  const bool is_drained =
-      sockets_.count() == 0 && needs_.front.is_settled() && needs_.shards.finish();
+  const bool is_drained = sockets_.count() == 0 &&
+                          (datagrams_ == nullptr || !datagrams_->has_output()) &&
+                          needs_.front.is_settled() && needs_.shards.finish();
   if (!is_drained && now < drained_by_) {
     return;
   }
@@ -408,6 +421,9 @@ void IoThread::end_if_drained(Instant now) {
     log_.warn("drain_deadline", {{"connections", std::to_string(sockets_.count())}});
   }
   closer_.close_all();
+  if (datagrams_ != nullptr && !stalled_) {
+    datagrams_->finish();
+  }
   phase_ = Phase::kDone;
   // New mail is refused and queued mail is dropped; the sockets in it close themselves.
   mailbox_.close();

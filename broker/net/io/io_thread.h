@@ -23,6 +23,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -35,6 +36,7 @@
 #include "base/time.h"
 #include "broker/front/front.h"
 #include "broker/front/shards/shard_port.h"
+#include "broker/net/datagrams/datagrams.h"
 #include "broker/net/io/authentication_service.h"
 #include "broker/net/io/gateway_mover.h"
 #include "broker/net/io/handshakes.h"
@@ -61,6 +63,7 @@ struct IoThreadSettings {
   std::size_t mailbox_items_max = 1'024;
   std::size_t read_buffer_bytes = std::size_t{256} << 10U;
   HandshakeSettings handshakes;
+  DtlsLimits dtls = {};
   gateway::GatewaySettings gateways;
 };
 
@@ -142,7 +145,6 @@ class IoThread final : public AuthenticationReply {
   // Handles the drained mail. Returns false if the front cannot take the rest yet.
   bool take_drained(front::Turn& turn);
   void flush_if_much(front::Turn& turn);
-  void flush_answer_of_stream(front::ConnectionIndex index, front::Turn& turn);
   void finish_turn(front::Turn& turn);
   // Returns true if there were any effects.
   bool carry_out_effects(front::Turn& turn);
@@ -168,6 +170,7 @@ class IoThread final : public AuthenticationReply {
   void take(InternalPublishes& publishes, front::Turn& turn);
   void take(FrontCall& call, front::Turn& turn);
   void take(ShardAnswers& answers, front::Turn& turn);
+  void take(DatagramSetup& setup, front::Turn& turn);
   void take(Stop& stop, front::Turn& turn);
 
   [[nodiscard]] front::PeerInfo peer(std::string address, std::uint16_t listener) const;
@@ -189,6 +192,8 @@ class IoThread final : public AuthenticationReply {
   Reader reader_;
   Flusher flusher_;
   Handshakes handshakes_;
+  DatagramProbe datagram_probe_{needs_.metrics};
+  std::unique_ptr<Datagrams> datagrams_;  // It is null on a thread without UDP sockets.
   GatewayMover mover_{{needs_.front, gateways_, sockets_, probe_}};
 
   Instant working_since_;  // The end of the last wait.

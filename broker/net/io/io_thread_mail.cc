@@ -178,6 +178,17 @@ void IoThread::take(ShardAnswers& answers, front::Turn& turn) {
   needs_.front.answers(answers.all, turn);
 }
 
+void IoThread::take(DatagramSetup& setup, front::Turn& turn) {
+  auto& served = gateways_.at<gateway::DatagramGateway>(gateway::GatewayId::kCoap, turn.now);
+  if (datagrams_ != nullptr) {
+    datagrams_->set_contexts(setup.contexts);
+    return;
+  }
+  datagrams_ = std::make_unique<Datagrams>(
+      Datagrams::Needs{served, poller_, needs_.clock, datagram_probe_, log_}, settings_.dtls,
+      std::move(setup));
+}
+
 void IoThread::take(Stop& stop, front::Turn& turn) {
   if (phase_ != Phase::kRunning) {
     return;
@@ -185,6 +196,9 @@ void IoThread::take(Stop& stop, front::Turn& turn) {
   phase_ = Phase::kDraining;
   drained_by_ = add_saturating(turn.now, settings_.drain_deadline);
   gateways_.stop(turn.now);
+  if (datagrams_ != nullptr) {
+    datagrams_->stop();
+  }
   // The shards learn of the stop now, because vanished clients may delay the drain.
   needs_.front.stop(needs_.shards.leave(), turn, stop.server_reference);
 }

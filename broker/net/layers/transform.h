@@ -40,7 +40,7 @@ enum class Layer : std::uint8_t { kProxy, kTls, kWebSocket, kCount };
 // The facts that the layers learn about a peer before its first byte reaches the decoder.
 struct PeerFacts {
   std::string address;  // Address from a PROXY header: "192.0.2.7:40312"; empty: the socket's.
-  std::string certificate_name;  // Name proven by a client certificate, or empty.
+  std::string certificate_name;  // Name proven by a certificate or a pre-shared key, or empty.
 };
 
 class Transform {

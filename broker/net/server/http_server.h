@@ -21,9 +21,9 @@
 #include "base/telemetry/metrics.h"
 #include "base/time.h"
 #include "broker/http/service.h"
-#include "broker/net/accept/listen_error.h"
 #include "broker/net/accept/service_thread.h"
 #include "broker/net/layers/tls/tls_context.h"
+#include "broker/net/sockets/listen_error.h"
 
 namespace godwit::net {
 

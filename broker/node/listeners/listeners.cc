@@ -5,8 +5,6 @@
 #include <sstream>
 #include <utility>
 
-#include "broker/config/address.h"
-
 namespace godwit::node {
 namespace {
 
@@ -35,7 +33,8 @@ net::ServerLayers layers_of(const config::ListenerKind& kind, const config::List
 }  // namespace
 
 void Listeners::bind(const config::Config& config, const config::TlsContexts& contexts,
-                     const net::Listener::Needs& needs, Problems& problems) {
+                     const net::Listener::Needs& needs, net::IoMailbox& udp_thread,
+                     Problems& problems) {
   is_development_ = config.profile == config::Profile::kDevelopment;
   std::size_t number = 0;
   for (const config::ListenerKind& kind : config::kListenerKinds) {
@@ -49,6 +48,10 @@ void Listeners::bind(const config::Config& config, const config::TlsContexts& co
       ++number;
     }
   }
+  if (!udp_.empty()) {
+    udp_thread_ = &udp_thread;
+    udp_thread.post_always(net::DatagramSetup{std::exchange(udp_, {}), contexts});
+  }
 }
 
 void Listeners::bind_one(const Configured& wanted, const net::Listener::Needs& needs,
@@ -56,21 +59,44 @@ void Listeners::bind_one(const Configured& wanted, const net::Listener::Needs& n
   // The address was validated when the configuration was read.
   const std::vector<config::BindAddress> addresses = config::parse_bind(wanted.config.bind).value();
   for (const config::BindAddress& address : addresses) {
-    auto listener = net::Listener::open(
-        {.number = static_cast<std::uint16_t>(wanted.number),
-         .ip = address.ip,
-         .port = address.port,
-         .layers = layers_of(wanted.kind, wanted.config, wanted.context, is_development_),
-         .gateway = wanted.kind.gateway},
-        needs);
-    if (listener) {
-      bound_.push_back({std::string(wanted.kind.name), (*listener)->address()});
-      listeners_.push_back({wanted.number, std::move(*listener)});
-    } else if (!address.optional || !listener.error().no_such_address) {
-      problems.push_back(listen_problem(listener.error(), wanted.option));
+    const auto opened =
+        wanted.kind.uses_udp() ? open_udp(wanted, address) : open_tcp(wanted, address, needs);
+    if (opened) {
+      bound_.push_back({std::string(wanted.kind.name), *opened});
+    } else if (!address.optional || !opened.error().no_such_address) {
+      problems.push_back(listen_problem(opened.error(), wanted.option));
       return;
     }
   }
+}
+
+Result<std::string, net::ListenError> Listeners::open_tcp(const Configured& wanted,
+                                                          const config::BindAddress& address,
+                                                          const net::Listener::Needs& needs) {
+  auto listener = net::Listener::open(
+      {.number = static_cast<std::uint16_t>(wanted.number),
+       .ip = address.ip,
+       .port = address.port,
+       .layers = layers_of(wanted.kind, wanted.config, wanted.context, is_development_),
+       .gateway = wanted.kind.gateway},
+      needs);
+  if (!listener) {
+    return fail(listener.error());
+  }
+  listeners_.push_back({wanted.number, std::move(*listener)});
+  return listeners_.back().listener->address();
+}
+
+Result<std::string, net::ListenError> Listeners::open_udp(const Configured& wanted,
+                                                          const config::BindAddress& address) {
+  auto socket = net::UdpSocket::open(address.ip, address.port);
+  if (!socket) {
+    return fail(socket.error());
+  }
+  udp_.push_back({.socket = std::move(*socket),
+                  .number = static_cast<std::uint16_t>(wanted.number),
+                  .answered_early = wanted.config.durability == config::Durability::kMemory});
+  return udp_.back().socket->address();
 }
 
 void Listeners::start() {
@@ -88,6 +114,9 @@ void Listeners::close() {
 void Listeners::set_tls(const config::TlsContexts& contexts) {
   for (const Numbered& one : listeners_) {
     one.listener->set_tls(contexts[one.number]);
+  }
+  if (udp_thread_ != nullptr) {
+    udp_thread_->post_always(net::DatagramSetup{{}, contexts});
   }
 }
 

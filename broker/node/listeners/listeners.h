@@ -11,11 +11,13 @@
 #include <string>
 #include <vector>
 
+#include "broker/config/address.h"
 #include "broker/config/config.h"
 #include "broker/config/files/tls_load.h"
 #include "broker/config/listener_kind.h"
 #include "broker/config/sources/setting.h"
 #include "broker/net/accept/listener.h"
+#include "broker/net/io/io_mail.h"
 #include "broker/node/process/listen_problem.h"
 
 namespace godwit::node {
@@ -27,9 +29,10 @@ struct BoundAddress {
 
 class Listeners {
  public:
-  // Binds all listeners, and adds a problem for each listener that fails.
+  // Binds all listeners, and adds a problem for each listener that fails. The thread of
+  // `udp_thread` gets the UDP sockets, and serves them as long as it runs.
   void bind(const config::Config& config, const config::TlsContexts& contexts,
-            const net::Listener::Needs& needs, Problems& problems);
+            const net::Listener::Needs& needs, net::IoMailbox& udp_thread, Problems& problems);
   void start();
   void close();
   // Sets the TLS contexts for new connections. `contexts` must have as many elements as in `bind`.
@@ -52,7 +55,15 @@ class Listeners {
   };
 
   void bind_one(const Configured& wanted, const net::Listener::Needs& needs, Problems& problems);
+  // Both functions return the address that was bound.
+  Result<std::string, net::ListenError> open_tcp(const Configured& wanted,
+                                                 const config::BindAddress& address,
+                                                 const net::Listener::Needs& needs);
+  Result<std::string, net::ListenError> open_udp(const Configured& wanted,
+                                                 const config::BindAddress& address);
 
+  std::vector<net::UdpListener> udp_;     // It is empty again after `bind`.
+  net::IoMailbox* udp_thread_ = nullptr;  // It is null without UDP sockets.
   std::vector<Numbered> listeners_;
   std::vector<BoundAddress> bound_;
   bool is_development_ = false;

@@ -27,9 +27,9 @@ Error listen_problem(const net::ListenError& error, const BindOption& option) {
   const std::string_view quote = other.find_first_of("*[") == std::string::npos ? "" : "'";
   return Error{fmt::format(
       "{0}. Take another port with `{1}{2}{3}{2}`, or with `bind = \"{3}\"` under [{4}] in the "
-      "configuration file. Or stop the program that has the port: `ss -ltnp sport = :{5}` names "
+      "configuration file. Or stop the program that has the port: `ss -l{6}np sport = :{5}` names "
       "it.",
-      error.text, flag, quote, other, option.section, port)};
+      error.text, flag, quote, other, option.section, port, error.is_udp ? 'u' : 't')};
 }
 
 }  // namespace godwit::node

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "broker/net/accept/listen_error.h"
+#include "broker/net/sockets/listen_error.h"
 
 namespace godwit::node {
 

@@ -4,7 +4,7 @@ import re
 import unittest
 
 from kit import certificates, programs, tls_client, websocket_client as ws
-from kit.broker import TOP, BrokerTest, run
+from kit.broker import TOP, BrokerTest, run, wait_until
 from kit.raw_client import RawClient
 
 
@@ -31,8 +31,8 @@ class Tls(BrokerTest):
         return broker.start()
 
     def test_a_listener_a_client_with_a_certificate_and_its_revocation(self):
-        server, client, publish, revocation = blocks("tls.md", "sh")
-        (config,) = blocks("tls.md", "toml")
+        server, client, publish, revocation, _, _ = blocks("tls.md", "sh")
+        config, _ = blocks("tls.md", "toml")
         broker = self.start(config, [server, client])
         port = broker.ports_of("tls")[0]
         publish, count = re.subn(r"\b8883\b", str(port), publish)
@@ -50,6 +50,12 @@ class Tls(BrokerTest):
         )
         alert = tls_client.alert_of(port, tls_client.context(authority, porch))
         self.assertEqual(alert, "SSLV3_ALERT_CERTIFICATE_REVOKED")
+
+    def test_a_pre_shared_key(self):
+        *_, make_key, publish = blocks("tls.md", "sh")
+        broker = self.start(blocks("tls.md", "toml")[1], [make_key])
+        self.shell(broker, publish.replace("8883", str(broker.ports_of("tls")[0])))
+        wait_until(lambda: broker.metric("godwit_publish_received_total") == 1, "the message")
 
     @unittest.skipUnless(programs.haproxy(), "no haproxy")
     def test_haproxy_understands_its_part(self):

@@ -4,7 +4,7 @@ add_room_test(net LABELS threaded
           http_server_test.cc io_thread_test.cc
           listener_test.cc loopback.cc placement_test.cc poller_test.cc proxy_header_test.cc rest_test.cc
           service_thread_test.cc several_threads_test.cc stream_io_test.cc stream_test.cc test_transforms.cc
-          tls_file_test.cc
+          datagrams_test.cc dtls_test.cc psk_file_test.cc tls_file_test.cc
           tls_test.cc websocket_io_test.cc websocket_test.cc
   MAY_USE base mqtt access crypto front client door testkit layers_testkit
   PACKAGES OpenSSL::SSL OpenSSL::Crypto)

@@ -64,8 +64,11 @@ std::int64_t metric_of(const MetricSheet& sheet, std::string_view name,
 BrokerLoop::BrokerLoop(const LoopOptions& options)
     : shards_(options.threads, clock.now()), threads_(options.threads) {
   std::vector<IoMailbox*> mailboxes;
-  gateway::GatewaySettings gateways;
+  gateway::GatewaySettings gateways = options.gateways;
   gateways.makers[gateway::GatewayId::kHttp] = door::door_with({.origins = {{}}});
+  if (options.relay) {
+    gateways.makers[gateway::GatewayId::kAmqp] = options.relay;
+  }
   const auto memory_use = std::make_shared<front::MemoryUse>(options.threads);
   for (std::uint16_t i = 0; i < options.threads; ++i) {
     Thread& thread = threads_[i];
@@ -90,6 +93,7 @@ BrokerLoop::BrokerLoop(const LoopOptions& options)
     settings.mailbox_items_max = options.mailbox_items_max;
     settings.read_buffer_bytes = options.read_buffer_bytes;
     settings.handshakes = options.handshakes;
+    settings.dtls = options.dtls;
     thread.io =
         std::make_unique<IoThread>(settings, IoThread::Needs{.front = *thread.front,
                                                              .shards = shards_.port(i),

@@ -69,6 +69,9 @@ struct LoopOptions {
   std::size_t read_buffer_bytes = std::size_t{256} << 10U;
   HandshakeSettings handshakes = {};
   std::size_t memory_budget_bytes = front::FrontSettings().memory_budget_bytes;
+  gateway::GatewaySettings::Make relay = nullptr;
+  DtlsLimits dtls = {};
+  gateway::GatewaySettings gateways = {};  // The loop adds the HTTP door.
 };
 
 class BrokerLoop {

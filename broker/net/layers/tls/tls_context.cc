@@ -12,8 +12,8 @@
 #include "base/check.h"
 #include "broker/net/layers/tls/openssl_pointers.h"
 #include "broker/net/layers/tls/tls_anchor.h"
-#include "broker/net/layers/tls/tls_io.h"
 #include "broker/net/layers/tls/tls_pem.h"
+#include "broker/net/layers/tls/tls_psk.h"
 
 namespace godwit::net {
 namespace {
@@ -23,17 +23,21 @@ constexpr const char* kCiphersOf12 =
     "ECDHE+AES128+AESGCM:ECDHE+AES256+AESGCM:ECDHE+CHACHA20:!aNULL";
 constexpr const char* kCiphersOf13 =
     "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256";
+// A client offers these only if it has a key, so they come first. RFC 7252 demands both CCM8.
+constexpr const char* kCiphersOfKeys =
+    "ECDHE-PSK-CHACHA20-POLY1305:PSK-AES128-GCM-SHA256:PSK-AES256-GCM-SHA384:"
+    "PSK-CHACHA20-POLY1305:PSK-AES128-CCM:PSK-AES128-CCM8:";
+constexpr const char* kCiphersOfDatagrams = ":ECDHE-ECDSA-AES128-CCM:ECDHE-ECDSA-AES128-CCM8";
 // These limit a client's whole chain, because each certificate costs a signature check.
 constexpr long kClientChainBytesMax = 32L << 10U;
 constexpr int kClientChainDepthMax = 8;
 // One session ticket is enough, because a client opens one connection at a time.
 constexpr std::size_t kTicketsPerConnection = 1;
 
-ssl_ctx_st* make_context(bool is_client, TlsVersion minimum) {
-  SSL_CTX* context = SSL_CTX_new(is_client ? TLS_client_method() : TLS_server_method());
+ssl_ctx_st* make_context(const SSL_METHOD* method, int minimum_version) {
+  SSL_CTX* context = SSL_CTX_new(method);
   CHECK(context != nullptr);
-  SSL_CTX_set_min_proto_version(context,
-                                minimum == TlsVersion::k1_3 ? TLS1_3_VERSION : TLS1_2_VERSION);
+  SSL_CTX_set_min_proto_version(context, minimum_version);
   SSL_CTX_set_options(
       context, SSL_OP_NO_COMPRESSION | SSL_OP_NO_RENEGOTIATION | SSL_OP_CIPHER_SERVER_PREFERENCE);
   // OpenSSL holds buffers only while bytes wait in them. A write succeeds completely or fails.
@@ -41,6 +45,40 @@ ssl_ctx_st* make_context(bool is_client, TlsVersion minimum) {
   SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
   CHECK(SSL_CTX_set_cipher_list(context, kCiphersOf12) == 1);
   CHECK(SSL_CTX_set_ciphersuites(context, kCiphersOf13) == 1);
+  return context;
+}
+
+// From OpenSSL 3.2 on, every security level but 0 refuses CCM8. So our list alone decides about
+// ciphers, and the level about everything else.
+void allow_listed_ciphers(SSL_CTX* context) {
+  static const auto kByLevel = SSL_CTX_get_security_callback(context);
+  SSL_CTX_set_security_callback(
+      context, [](const SSL* connection, const SSL_CTX* shared, int question, int bits, int id,
+                  void* object, void* extra) {
+        const bool is_cipher =
+            question == SSL_SECOP_CIPHER_SUPPORTED || question == SSL_SECOP_CIPHER_SHARED;
+        return is_cipher ? 1 : kByLevel(connection, shared, question, bits, id, object, extra);
+      });
+}
+
+ssl_ctx_st* make_server_context(const TlsServerSettings& settings) {
+  const int minimum =
+      settings.minimum_version == TlsVersion::k1_3 ? TLS1_3_VERSION : TLS1_2_VERSION;
+  SSL_CTX* context = settings.is_for_datagrams ? make_context(DTLS_server_method(), DTLS1_2_VERSION)
+                                               : make_context(TLS_server_method(), minimum);
+  std::string ciphers = std::string(settings.keys != nullptr ? kCiphersOfKeys : "") + kCiphersOf12;
+  if (settings.is_for_datagrams) {
+    ciphers += kCiphersOfDatagrams;
+    SSL_CTX_set_max_proto_version(context, DTLS1_2_VERSION);
+    SSL_CTX_set_options(context, SSL_OP_NO_QUERY_MTU);
+    SSL_CTX_clear_mode(context, SSL_MODE_RELEASE_BUFFERS);
+    // A connection exists only for a valid cookie (datagrams/dtls_cookies.h).
+    SSL_CTX_set_cookie_verify_cb(context, [](SSL*, const unsigned char*, unsigned) { return 1; });
+  }
+  if (ciphers != kCiphersOf12) {
+    CHECK(SSL_CTX_set_cipher_list(context, ciphers.c_str()) == 1);
+    allow_listed_ciphers(context);
+  }
   return context;
 }
 
@@ -149,7 +187,8 @@ SSL_TICKET_RETURN judge_ticket(SSL* /*connection*/, SSL_SESSION* session,
 
 void set_tickets(SSL_CTX* context, const TlsServerSettings& settings) {
   bind_tickets_to_trust(context, settings);
-  if (!settings.ticket_key) {
+  // A ticket would outlive the removal of its pre-shared key.
+  if (!settings.ticket_key || settings.keys != nullptr || settings.is_for_datagrams) {
     SSL_CTX_set_options(context, SSL_OP_NO_TICKET);
     SSL_CTX_set_num_tickets(context, 0);
     return;
@@ -174,9 +213,8 @@ std::string in_alpn_form(const std::string& protocol) {
 }  // namespace
 
 void TlsContext::FreeContext::operator()(ssl_ctx_st* context) const { SSL_CTX_free(context); }
-void TlsContext::FreeMethod::operator()(bio_method_st* method) const { BIO_meth_free(method); }
 
-TlsContext::TlsContext(bool is_client) : io_method_(make_tls_io_method()), is_client_(is_client) {}
+TlsContext::TlsContext(bool is_client) : is_client_(is_client) {}
 
 TlsContext::~TlsContext() = default;
 
@@ -201,11 +239,20 @@ TlsContext::Built TlsContext::client(const TlsClientSettings& settings) {
 }
 
 void TlsContext::set_up_server(const TlsServerSettings& settings, Problems& problems) {
-  context_.reset(make_context(false, settings.minimum_version));
+  context_.reset(make_server_context(settings));
   SSL_CTX* context = context_.get();
   identity_ = settings.identity;
   application_protocol_ = settings.application_protocol;
-  use_certificate(context, settings.certificate, problems);
+  keys_ = settings.keys;
+  if (keys_ != nullptr) {
+    accept_pre_shared_keys(context, *this);
+  }
+  // Without a certificate of its own, a listener admits only clients with a key, whatever their
+  // SNI.
+  if (keys_ == nullptr || !settings.certificate.chain.name.empty()) {
+    use_certificate(context, settings.certificate, problems);
+    add_named(settings, problems);
+  }
   if (settings.client_certificates != ClientCertificates::kOff) {
     trust(context, settings.client_ca, true, problems);
     if (settings.crl) {
@@ -216,7 +263,6 @@ void TlsContext::set_up_server(const TlsServerSettings& settings, Problems& prob
   SSL_CTX_set_verify_depth(context, kClientChainDepthMax);
   SSL_CTX_set_max_cert_list(context, kClientChainBytesMax);
   set_tickets(context, settings);
-  add_named(settings, problems);
   SSL_CTX_set_cert_cb(context, &TlsContext::choose_certificate, this);
   if (!application_protocol_.empty()) {
     SSL_CTX_set_alpn_select_cb(context, &TlsContext::choose_protocol, this);
@@ -228,14 +274,14 @@ void TlsContext::set_up_server(const TlsServerSettings& settings, Problems& prob
 // because trust, tickets and protocols come from the first context.
 void TlsContext::add_named(const TlsServerSettings& settings, Problems& problems) {
   for (const TlsCertificate& certificate : settings.by_server_name) {
-    by_name_.emplace_back(make_context(false, settings.minimum_version));
+    by_name_.emplace_back(make_server_context(settings));
     use_certificate(by_name_.back().get(), certificate, problems);
     note_expiry(by_name_.back().get());
   }
 }
 
 void TlsContext::set_up_client(const TlsClientSettings& settings, Problems& problems) {
-  context_.reset(make_context(true, TlsVersion::k1_2));
+  context_.reset(make_context(TLS_client_method(), TLS1_2_VERSION));
   SSL_CTX* context = context_.get();
   host_ = settings.host;
   verify_ = settings.verify;
@@ -264,6 +310,14 @@ void TlsContext::note_expiry(ssl_ctx_st* context) {
     return;
   }
   not_after_seconds_ = std::min<std::int64_t>(not_after_seconds_, timegm(&broken_down));
+}
+
+ByteView TlsContext::key_of(std::string_view psk_identity) const {
+  if (keys_ == nullptr) {
+    return {};
+  }
+  const auto found = keys_->find(psk_identity);
+  return found == keys_->end() ? ByteView() : ByteView(found->second);
 }
 
 ssl_st* TlsContext::new_connection() const {

@@ -2,13 +2,15 @@
 // and ciphers.
 //
 // A context is immutable. Changed files lead to a new context, which new connections use; the old
-// context lives as long as its last connection. It allows TLS 1.2 with AEAD and ECDHE only, and TLS
-// 1.3, with no compression, no renegotiation and no early data.
+// context lives as long as its last handshake. It allows TLS 1.2 with AEAD and ECDHE only, and TLS
+// 1.3, with no compression, no renegotiation and no early data. Pre-shared keys and DTLS add the
+// AEAD ciphers of small devices.
 //
 // Owner: shared by its connections and the code that hands it out. Thread: any.
 #pragma once
 
 #include <memory>
+#include <string_view>
 #include <vector>
 
 #include "base/result.h"
@@ -18,7 +20,6 @@
 // These types are OpenSSL's, whose headers are included only in .cc files.
 struct ssl_st;
 struct ssl_ctx_st;
-struct bio_method_st;
 
 namespace godwit::net {
 
@@ -35,8 +36,8 @@ class TlsContext {
 
   // Returns OpenSSL's object for a new connection, or null if memory is short. The caller frees it.
   [[nodiscard]] ssl_st* new_connection() const;
-  // Returns the BIO method that reads and writes spans (layers/tls/tls_io.h).
-  [[nodiscard]] const bio_method_st* io_method() const { return io_method_.get(); }
+  // Returns the pre-shared key, which is empty for an unknown identity.
+  [[nodiscard]] ByteView key_of(std::string_view psk_identity) const;
   [[nodiscard]] bool is_client() const { return is_client_; }
   [[nodiscard]] CertificateIdentity identity() const { return identity_; }
   // Returns when the first of the context's own certificates expires, in seconds since 1970.
@@ -45,9 +46,6 @@ class TlsContext {
  private:
   struct FreeContext {
     void operator()(ssl_ctx_st* context) const;
-  };
-  struct FreeMethod {
-    void operator()(bio_method_st* method) const;
   };
   using ContextPointer = std::unique_ptr<ssl_ctx_st, FreeContext>;
 
@@ -62,7 +60,7 @@ class TlsContext {
                              unsigned char* chosen_size, const unsigned char* offered,
                              unsigned offered_size, void* self);
 
-  std::unique_ptr<bio_method_st, FreeMethod> io_method_;
+  std::shared_ptr<const PreSharedKeys> keys_;
   ContextPointer context_;
   std::vector<ContextPointer> by_name_;  // One certificate each; searched in order.
   std::string application_protocol_;

@@ -1,11 +1,13 @@
 #include "broker/net/layers/tls/tls_identity.h"
 
+#include <openssl/err.h>
 #include <openssl/x509v3.h>
 
 #include <string_view>
 
 #include "broker/mqtt/text/utf8.h"
 #include "broker/net/layers/tls/openssl_pointers.h"
+#include "broker/net/layers/tls/tls_psk.h"
 
 namespace godwit::net {
 namespace {
@@ -67,6 +69,28 @@ std::string certificate_name(const X509* certificate, CertificateIdentity kind) 
       break;
   }
   return {};
+}
+
+std::string proven_name(const SSL* connection, CertificateIdentity kind) {
+  const X509* shown = SSL_get0_peer_certificate(connection);
+  if (shown == nullptr) {
+    return std::string(psk_identity(connection));
+  }
+  return SSL_get_verify_result(connection) == X509_V_OK ? certificate_name(shown, kind) : "";
+}
+
+bool lacks_name(const SSL* connection, CertificateIdentity kind) {
+  const X509* shown = SSL_get0_peer_certificate(connection);
+  return shown != nullptr && kind != CertificateIdentity::kNone &&
+         certificate_name(shown, kind).empty();
+}
+
+const char* take_failure(const SSL* connection) {
+  const long verified = SSL_get_verify_result(connection);
+  const char* reason = verified == X509_V_OK ? ERR_reason_error_string(ERR_peek_last_error())
+                                             : X509_verify_cert_error_string(verified);
+  ERR_clear_error();
+  return reason != nullptr ? reason : "protocol error";
 }
 
 }  // namespace godwit::net

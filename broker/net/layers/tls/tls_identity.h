@@ -1,4 +1,4 @@
-// Reads a client's name from its certificate. This header is private to the room's .cc files.
+// Tells who a client is, or why it was refused. This header is private to the room's .cc files.
 #pragma once
 
 #include <openssl/ssl.h>
@@ -15,6 +15,15 @@ namespace godwit::net {
 // kCertificateNameBytesMax).
 [[nodiscard]] std::string certificate_name(const X509* certificate, CertificateIdentity kind);
 
+// Returns the name that a finished handshake has proven by a key or a certificate. It may be empty.
+[[nodiscard]] std::string proven_name(const SSL* connection, CertificateIdentity kind);
+// A client with a certificate gets the identity in it or is refused; it never gets another one.
+[[nodiscard]] bool lacks_name(const SSL* connection, CertificateIdentity kind);
+// Returns the reason why a call has failed, as a literal, and clears OpenSSL's error queue.
+[[nodiscard]] const char* take_failure(const SSL* connection);
+
+inline constexpr const char* kLacksName =
+    "the certificate does not have the name that tells its user";
 inline constexpr std::size_t kCertificateNameBytesMax = 1'024;
 
 }  // namespace godwit::net

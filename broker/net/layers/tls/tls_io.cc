@@ -40,8 +40,6 @@ int create(BIO* bio) {
   return 1;
 }
 
-}  // namespace
-
 BIO_METHOD* make_tls_io_method() {
   BIO_METHOD* method = BIO_meth_new(BIO_TYPE_SOURCE_SINK, "span");
   CHECK(method != nullptr);
@@ -50,6 +48,13 @@ BIO_METHOD* make_tls_io_method() {
   BIO_meth_set_ctrl(method, control);
   BIO_meth_set_create(method, create);
   return method;
+}
+
+}  // namespace
+
+const BIO_METHOD* tls_io_method() {
+  static const BIO_METHOD* const kMethod = make_tls_io_method();
+  return kMethod;
 }
 
 }  // namespace godwit::net

@@ -16,7 +16,7 @@ struct TlsIo {
   Bytes* sink = nullptr;
 };
 
-// The caller owns the result, which must outlive the BIOs made from it.
-[[nodiscard]] BIO_METHOD* make_tls_io_method();
+// The result lives as long as the process.
+[[nodiscard]] const BIO_METHOD* tls_io_method();
 
 }  // namespace godwit::net

@@ -4,9 +4,14 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
+
+#include "base/bytes.h"
 
 namespace godwit::net {
 
@@ -39,8 +44,11 @@ enum class CertificateIdentity : std::uint8_t { kNone, kCommonName, kSanDns, kSa
 // it, so that a client may resume at another listener and after a reload.
 using TlsTicketKey = std::array<std::byte, 80>;
 
+// The keys are listed by identity.
+using PreSharedKeys = std::map<std::string, Bytes, std::less<>>;
+
 struct TlsServerSettings {
-  TlsCertificate certificate;
+  TlsCertificate certificate;  // With pre-shared keys it may be left as it is, without a name.
   // The first of these certificates that matches the client's server name (SNI) is used.
   std::vector<TlsCertificate> by_server_name;
   TlsVersion minimum_version = TlsVersion::k1_2;
@@ -50,6 +58,8 @@ struct TlsServerSettings {
   CertificateIdentity identity = CertificateIdentity::kNone;
   std::optional<TlsTicketKey> ticket_key;  // Without a key, no session is resumed.
   std::string application_protocol;        // ALPN protocol, chosen if the client offers it: "mqtt".
+  std::shared_ptr<const PreSharedKeys> keys = {};  // With keys, no session is resumed.
+  bool is_for_datagrams = false;  // This means DTLS 1.2 without resumption, whatever the minimum.
 };
 
 struct TlsClientSettings {

@@ -22,13 +22,13 @@ constexpr std::size_t kRecordBytesMax = std::size_t{16} << 10U;
 void TlsTransform::Free::operator()(ssl_st* connection) const { SSL_free(connection); }
 
 TlsTransform::TlsTransform(std::shared_ptr<const TlsContext> context)
-    : context_(std::move(context)) {}
+    : context_(std::move(context)), identity_(context_->identity()) {}
 
 TlsTransform::~TlsTransform() = default;
 
 bool TlsTransform::begin() {
   connection_.reset(context_->new_connection());
-  BIO* bio = connection_ == nullptr ? nullptr : BIO_new(context_->io_method());
+  BIO* bio = connection_ == nullptr ? nullptr : BIO_new(tls_io_method());
   if (bio == nullptr) {
     fail_with("no memory");
     return false;
@@ -45,7 +45,7 @@ bool TlsTransform::begin() {
 }
 
 void TlsTransform::start(Bytes& output) {
-  if (!context_->is_client() || !begin()) {
+  if (ready_ || !context_->is_client() || !begin()) {
     return;
   }
   io_->sink = &output;
@@ -80,16 +80,13 @@ bool TlsTransform::shake_hands() {
     static_cast<void>(state_after(outcome));
     return false;
   }
-  const X509* shown = SSL_get0_peer_certificate(connection_.get());
-  const CertificateIdentity kind = context_->identity();
-  if (shown != nullptr && kind != CertificateIdentity::kNone &&
-      certificate_name(shown, kind).empty()) {
-    // A client with a certificate gets the identity in it or is refused; it never gets another
-    // identity. The connection is shut down normally, because no alert describes the case better.
+  if (lacks_name(connection_.get(), identity_)) {
+    // The connection is shut down normally, because no alert describes the case better.
     SSL_shutdown(connection_.get());
-    fail_with("the certificate does not have the name that tells its user");
+    fail_with(kLacksName);
     return false;
   }
+  context_.reset();
   ready_ = true;
   return true;
 }
@@ -122,13 +119,7 @@ StreamState TlsTransform::state_after(int outcome) {
     default:
       break;
   }
-  const long verified = SSL_get_verify_result(connection_.get());
-  const char* reason = ERR_reason_error_string(ERR_peek_last_error());
-  if (verified != X509_V_OK) {
-    reason = X509_verify_cert_error_string(verified);
-  }
-  fail_with(reason != nullptr ? reason : "protocol error");
-  ERR_clear_error();
+  fail_with(take_failure(connection_.get()));
   return StreamState::kFailed;
 }
 
@@ -191,11 +182,9 @@ void TlsTransform::finish(Bytes& output) {
 }
 
 void TlsTransform::tell(PeerFacts& facts) const {
-  const X509* shown = SSL_get0_peer_certificate(connection_.get());
-  if (shown == nullptr || SSL_get_verify_result(connection_.get()) != X509_V_OK) {
-    return;
+  if (ready_) {
+    facts.certificate_name = proven_name(connection_.get(), identity_);
   }
-  facts.certificate_name = certificate_name(shown, context_->identity());
 }
 
 bool TlsTransform::resumed() const {

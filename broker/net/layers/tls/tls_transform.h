@@ -54,10 +54,12 @@ class TlsTransform final : public Transform {
   void fail_with(const char* problem);
   void write_record(ByteView bytes);
 
-  const std::shared_ptr<const TlsContext> context_;
+  // Only the handshake needs the context, so no connection keeps the keys of an old reload alive.
+  std::shared_ptr<const TlsContext> context_;
   std::unique_ptr<TlsIo> io_;  // The BIO points to this object.
   std::unique_ptr<ssl_st, Free> connection_;
   const char* problem_ = "";  // A literal of ours or of OpenSSL.
+  const CertificateIdentity identity_;
   bool ready_ = false;
   bool failed_ = false;
 };

@@ -1,4 +1,4 @@
-#include "broker/net/accept/address.h"
+#include "broker/net/sockets/address.h"
 
 #include <arpa/inet.h>
 #include <netinet/in.h>

@@ -11,6 +11,7 @@ struct ListenError {
   // of several that a name resolves to.
   bool no_such_address = false;
   bool taken = false;  // Another socket already listens on the address.
+  bool is_udp = false;
 };
 
 }  // namespace godwit::net
