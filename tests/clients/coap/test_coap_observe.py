@@ -49,7 +49,7 @@ class Observe(CoapTest):
         self.publish("t", b"first", b"second")
         self.wait_for_fate(SESSION, "absent")
         self.assertEqual([one.payload for one in device.until_pong()], [b"first"] * 5)
-        for name, count in (("retransmissions", 4), ("unreachable", 1), ("notifications", 0)):
+        for name, count in (("retransmissions", 4), ("unanswered", 1), ("notifications", 0)):
             self.assertEqual(self.broker.metric(f"godwit_coap_{name}_total"), count)
         self.broker.stop()
         self.broker.configure((self.broker.folder / "godwit.toml").read_text().replace(HASTY, ""))
