@@ -97,6 +97,8 @@ class Other:
 class RabbitMq(Other):
     # The script in PATH would change to the user and the folders of the system's service.
     PROGRAM = pathlib.Path("/usr/lib/rabbitmq/bin/rabbitmq-server")
+    NODES = COPIES
+    FILES = {"rabbitmq.conf": RABBITMQ_CONF, "plugins": "[rabbitmq_mqtt]."}
 
     @classmethod
     def title(cls) -> str:
@@ -111,19 +113,21 @@ class RabbitMq(Other):
         self._environment = [
             "env", "-i", f"PATH={os.defpath}", "LANG=C.UTF-8", f"HOME={names.directory}", f"ERL_FLAGS={ERLANG_FLAGS}",
             f"ERL_EPMD_PORT={names.ports['tcp']}", f"RABBITMQ_CONF_ENV_FILE={names.directory}/none"]
-        for number in range(COPIES):
+        for number in range(self.NODES):
             own = [f"NODENAME=rabbit{number}@localhost", "DIST_PORT=@PORT2@", "CONFIG_FILE=@DIR@/rabbitmq.conf",
                    "CONFIG_FILES=@DIR@/none", "ADVANCED_CONFIG_FILE=@DIR@/none.config",
                    "ENABLED_PLUGINS_FILE=@DIR@/plugins", "MNESIA_BASE=@DIR@/data", "LOG_BASE=@DIR@/log"]
             self._nodes.append(self._start(
                 [*self._environment, *(f"RABBITMQ_{setting}" for setting in own), str(self.PROGRAM)],
-                {"rabbitmq.conf": RABBITMQ_CONF, "plugins": "[rabbitmq_mqtt]."}, {}))
+                self.FILES, {}))
+
+    def queues(self, *columns: str) -> list[dict]:
+        return json.loads(subprocess.check_output(
+            [*self._environment, str(self.PROGRAM.with_name("rabbitmqctl")), "--node", "rabbit0@localhost",
+             "list_queues", "--formatter", "json", *columns], timeout=measure.LIMIT_SECONDS))
 
     def copies(self) -> list[int]:
-        queues = subprocess.check_output(
-            [*self._environment, str(self.PROGRAM.with_name("rabbitmqctl")), "--node", "rabbit0@localhost",
-             "list_queues", "--formatter", "json", "members"], timeout=measure.LIMIT_SECONDS)
-        return [len(queue["members"]) for queue in json.loads(queues)]
+        return [len(queue["members"]) for queue in self.queues("members")]
 
 
 class Nats(Other):

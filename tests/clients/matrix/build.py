@@ -60,6 +60,12 @@ def cpp(name, *libraries):
     return Target(name, inputs, name, command)
 
 
+def proton_cpp():
+    source = "../amqp/adapters/with_proton_cpp.cc"
+    command = (*CXX, "-O0", source, "-o", str(OUT / "proton_cpp"), "-lqpid-proton-cpp")
+    return Target("proton_cpp", (source,), "proton_cpp", command)
+
+
 def java(name, source, jars):
     inputs = ("java/Lines.java", f"{name}/{source}.java")
     output = str(OUT / name)
@@ -90,6 +96,7 @@ def targets():
         cpp("libmosquitto", "mosquitto"),
         cpp("paho_c", "paho-mqtt3cs"),
         cpp("paho_cpp", "paho-mqttpp3", "paho-mqtt3as"),
+        proton_cpp(),
         java("fusesource", "FusesourceAdapter", FUSESOURCE_JARS),
     ]
     if paho_java_jar():
