@@ -87,7 +87,7 @@ class AFifthIsLost(CoapTest):
     @seeded()
     def test_each_notification_arrives_in_order(self):
         def observe(number, device):
-            device.observe(f"/ps/t?client={number}")
+            return device.observe(f"/ps/t?client={number}")
 
         def collect(number, device):
             """One notification in 165 fails five times, so the device observes again after a silence."""
@@ -95,9 +95,10 @@ class AFifthIsLost(CoapTest):
             while PAYLOADS[-1] not in found and time.monotonic() < last + DEADLINE_SECONDS:
                 try:
                     payload = device.notification(SILENCE_SECONDS).expect("2.05").payload
-                    last = max(last, found.setdefault(payload, time.monotonic()))
                 except TimeoutError:
-                    observe(number, device)
+                    # If the response is lost, the first notification takes its place.
+                    payload = observe(number, device).payload
+                last = max(last, found.setdefault(payload, time.monotonic()))
             return [payload for payload in found if payload]  # The response to a registration is empty.
 
         self.on_all_devices(observe)
