@@ -152,6 +152,7 @@ TEST_F(AmqpTest, TheOnlyMemberLosesAndRepeatsNothingWithCreditOfOne) {
     for (int count = 0; count < 8; ++count) {
       grant(link, 1);
     }
+    wait(Limits::kNoCredit);
     std::string payloads = accept_all(link);
     std::ranges::sort(payloads);
     EXPECT_EQ(payloads, "123456");
@@ -166,11 +167,8 @@ TEST_F(AmqpTest, WhatAMemberReleasesOrDiesWithGoesToAnother) {
   pn_link_t* second = receiver(connect(), "$share/g/a", 10);
   auto held = take(first);
   settle(held.at(1), PN_ACCEPTED);
-  for (int round = 0; round < 3 && !held.empty(); ++round) {
-    settle(held.at(0), PN_RELEASED);
-    wait(milliseconds(500));
-    held = take(first);
-  }
+  settle(held.at(0), PN_RELEASED);
+  wait(milliseconds(500));
   EXPECT_EQ(accept_all(second), "x");
   publish("a", "zzzz");
   peer.server.lost(world.now());

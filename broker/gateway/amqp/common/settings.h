@@ -51,6 +51,9 @@ struct Limits {
   static constexpr Duration kRetryLast = std::chrono::seconds(5);
   // A member of a group gives back the messages for which it has had no credit for this long.
   static constexpr Duration kNoCredit = std::chrono::seconds(1);
+  // These limits belong to the detour by which it does so (links/subscription.h).
+  static constexpr Duration kDetourStep = std::chrono::milliseconds(100);
+  static constexpr std::uint32_t kDetourExpirySeconds = 10;
   // A drain waits this long for messages that are on their way from the broker.
   static constexpr Duration kDrain = std::chrono::milliseconds(100);
   // A link or connection that ends waits this long for the broker to finish what it has begun.

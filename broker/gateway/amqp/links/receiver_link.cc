@@ -64,7 +64,7 @@ void ReceiverLink::serve() {
   } else if (!subscription_.has_joined()) {
     subscription_.join(subscription_.is_shared() ? credit() : Limits::kWindow);
   }
-  if (auto verdict = subscription_.advance(); !verdict) {
+  if (auto verdict = subscription_.advance(credit() > 0); !verdict) {
     return end_with(std::move(verdict.error()));
   }
   // The backlog of a resumed session may lie before the SUBACK, and be too large to hold.
@@ -88,7 +88,10 @@ bool ReceiverLink::wind_up() {
   if (rejecting_ > 0) {
     return false;
   }
-  if (failure() || !subscription_.is_durable() || (pn_link_state(link_) & PN_REMOTE_CLOSED) == 0) {
+  const bool ends_session = subscription_.is_durable()
+                                ? (pn_link_state(link_) & PN_REMOTE_CLOSED) != 0
+                                : subscription_.is_on_detour();
+  if (failure() || !ends_session) {
     return true;
   }
   const auto is_gone = subscription_.erase();
@@ -306,9 +309,9 @@ void ReceiverLink::fit_member() {
   if (member.window < Limits::kWindow && (credit() > member.window || is_stuck)) {
     subscription_.join(std::max(credit() + member.with_client, 2 * member.window));
   } else if (context_.is_due(starved_at_)) {
-    subscription_.join(1);
+    subscription_.give_back(1);
   } else if (context_.is_due(give_back_at_)) {
-    subscription_.join(member.window);
+    subscription_.give_back(member.window);
   } else {
     return;
   }
@@ -318,8 +321,8 @@ void ReceiverLink::fit_member() {
 
 void ReceiverLink::answer_drain() {
   const bool has_more = !waiting_.empty() && sent_.size() + delayed_.size() < Limits::kUnsettled;
-  if (!pn_link_get_drain(link_) || credit() == 0 || has_more || pn_link_queued(link_) > 0 ||
-      !subscription_.current().uplink.is_subscribed()) {
+  if (!pn_link_get_drain(link_) || credit() == 0 || has_more || subscription_.is_on_detour() ||
+      pn_link_queued(link_) > 0 || !subscription_.current().uplink.is_subscribed()) {
     drained_at_ = kNever;
     return;
   }

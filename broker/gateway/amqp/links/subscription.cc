@@ -41,31 +41,47 @@ std::string durable_id_of(const Context& context, std::string_view link_name,
 Subscription::Subscription(Context& context, const LinkRequest& request, std::string_view link_name)
     : context_(context),
       address_(request.address),
-      filter_(mqtt::TopicFilter::from_checked(address_)) {
+      filter_(mqtt::TopicFilter::from_checked(address_)),
+      is_durable_(request.is_durable) {
   if (request.is_durable) {
     // A filter that no identifier can describe has a session of its own. So a link with another
     // address never takes, and drops, the messages of a group.
     identifier_ = is_shared() ? 0 : wildcards_of(address_);
-    durable_id_ = durable_id_of(context, link_name, identifier_ == 0 ? filter_.text() : "");
+    kept_id_ = durable_id_of(context, link_name, identifier_ == 0 ? filter_.text() : "");
   }
 }
 
 bool Subscription::can_rejoin() const {
-  return current().uplink.is_subscribed() && context_.former_members < context_.settings.links_max;
+  return !is_on_detour() && current().uplink.is_subscribed() &&
+         context_.former_members < context_.settings.links_max;
+}
+
+std::string Subscription::passing_id() const {
+  return context_.client_id + "." + std::to_string(context_.last_uplink);
 }
 
 void Subscription::join(std::size_t window) {
-  auto settings = client_settings(context_, durable_id_);
+  if (!is_durable_) {
+    return add_member(window, std::nullopt);
+  }
+  close();
+  add_member(window, context_.settings.session_expiry_seconds);
+}
+
+void Subscription::give_back(std::size_t window) {
+  kept_id_ = passing_id();
+  window_after_detour_ = window;
+  detour_ = Detour::kJoining;
+  add_member(1, Limits::kDetourExpirySeconds);
+}
+
+void Subscription::add_member(std::size_t window, std::optional<std::uint32_t> expiry_seconds) {
+  auto settings = client_settings(context_, expiry_seconds ? kept_id_ : passing_id());
   settings.limits.receive_maximum =
       static_cast<std::uint16_t>(std::clamp<std::size_t>(window, 1, Limits::kWindow));
-  if (is_durable()) {
-    close();
-    settings.clean_start = false;
-    settings.adopts_session = true;
-    settings.session_expiry_seconds = context_.settings.session_expiry_seconds;
-  } else {
-    settings.client_id = context_.client_id + "." + std::to_string(context_.last_uplink);
-  }
+  settings.clean_start = !expiry_seconds;
+  settings.adopts_session = expiry_seconds.has_value();
+  settings.session_expiry_seconds = expiry_seconds.value_or(0);
   context_.former_members += has_joined() ? 1U : 0U;
   Member& member = members_.emplace_back(context_, settings);
   member.uplink.on_message = [this, &member](const mqtt::Publish& publish) {
@@ -73,7 +89,7 @@ void Subscription::join(std::size_t window) {
   };
 }
 
-Verdict Subscription::advance() {
+Verdict Subscription::advance(bool has_credit) {
   for (const Member& member : members_) {
     if (member.uplink.failure()) {
       return fail(*member.uplink.failure());
@@ -82,6 +98,52 @@ Verdict Subscription::advance() {
   if (!current().uplink.is_subscribed()) {
     return subscribe(members_.back());
   }
+  if (is_on_detour()) {
+    return follow_detour(has_credit);
+  }
+  retire_former_members();
+  return {};
+}
+
+// The pauses let the group hear of each step. If one is too short, the messages come here again.
+Verdict Subscription::follow_detour(bool has_credit) {
+  Uplink& uplink = members_.back().uplink;
+  if (detour_ == Detour::kReturning) {
+    detour_ = Detour::kNone;
+    retire_former_members();
+    return uplink.has_new_session()
+               ? refuse(Reason::kUnavailable, "the link has lost its place in the group")
+               : Verdict();
+  }
+  if (detour_ == Detour::kJoining) {
+    if (uplink.client().offer().session_expiry_seconds.value_or(UINT32_MAX) <
+        Limits::kDetourExpirySeconds) {
+      detour_ = Detour::kNone;  // The broker would not keep the session long enough.
+      remove(std::prev(members_.end()));
+      join(window_after_detour_);
+      return {};
+    }
+    uplink.close();
+    away_since_ = context_.now;
+    detour_ = Detour::kGoing;
+  }
+  if (detour_ == Detour::kGoing) {
+    if (!context_.is_due(away_since_ + Limits::kDetourStep)) {
+      return {};
+    }
+    away_since_ = context_.now;
+    detour_ = Detour::kAway;
+  }
+  retire_former_members();
+  if (context_.is_due(away_since_ + (has_credit ? Limits::kDetourStep : Limits::kNoCredit))) {
+    remove(std::prev(members_.end()));
+    add_member(window_after_detour_, 0);
+    detour_ = Detour::kReturning;
+  }
+  return {};
+}
+
+void Subscription::retire_former_members() {
   for (auto next = members_.begin(); &*next != &current();) {
     const auto former = next++;
     if (former->with_client == 0) {
@@ -91,7 +153,6 @@ Verdict Subscription::advance() {
           former->uplink.client().unsubscribe({&filter_, 1}, context_.now).has_value();
     }
   }
-  return {};
 }
 
 Verdict Subscription::subscribe(Member& member) {
@@ -110,6 +171,10 @@ Verdict Subscription::subscribe(Member& member) {
 }
 
 void Subscription::take(Member& member, const mqtt::Publish& publish) {
+  if (detour_ == Detour::kJoining && &member == &current() &&
+      publish.qos != mqtt::Qos::kAtMostOnce) {
+    return;  // The session sends it again after the detour.
+  }
   if (identifier_ == 0 || member.uplink.has_new_session() || drop_former_filters(member, publish)) {
     on_message(member, publish);
   } else {
@@ -141,8 +206,9 @@ bool Subscription::drop_former_filters(Member& member, const mqtt::Publish& publ
 
 void Subscription::pause(bool is_paused) {
   for (Member& member : members_) {
-    // A successor has to read its SUBACK, and it has no messages before that.
-    const bool is_joining = !member.uplink.is_subscribed() && member.uplink.unacknowledged() == 0;
+    // A new member has to read its SUBACK. Only a backlog may keep it from that.
+    const bool is_joining = !member.uplink.is_subscribed() &&
+                            (member.window == 1 || member.uplink.unacknowledged() == 0);
     member.uplink.pause(is_paused && !is_joining);
   }
 }
@@ -159,7 +225,7 @@ std::size_t Subscription::unread_bytes() const {
 Result<bool, Refusal> Subscription::erase() {
   if (!eraser_) {
     close();
-    eraser_ = std::make_unique<Uplink>(context_, client_settings(context_, durable_id_));
+    eraser_ = std::make_unique<Uplink>(context_, client_settings(context_, kept_id_));
   }
   if (eraser_->failure()) {
     return fail(*eraser_->failure());
@@ -178,7 +244,8 @@ void Subscription::close() {
 
 void Subscription::remove(std::list<Member>::iterator member) {
   // A link that was refused leaves no empty session behind.
-  member->uplink.close(member->uplink.has_new_session() && !member->uplink.is_subscribed());
+  member->uplink.close(!is_durable_ ||
+                       (member->uplink.has_new_session() && !member->uplink.is_subscribed()));
   on_gone(*member);
   members_.erase(member);
   context_.former_members -= has_joined() ? 1U : 0U;

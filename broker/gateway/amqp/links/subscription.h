@@ -4,6 +4,10 @@
 // does both. It joins before the former one leaves, because a group ends with its last member. The
 // former stays until the client has settled its messages, so that none goes to two consumers. Its
 // session is clean, so whatever it holds returns to the group when it ends, also by a crash.
+//
+// A cluster prefers its newest member, which would get the returned messages at once. So to give
+// them back, the new member makes a detour: it keeps its session, and is away while the former
+// leaves.
 #pragma once
 
 #include <cstddef>
@@ -11,6 +15,7 @@
 #include <functional>
 #include <list>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -37,14 +42,18 @@ class Subscription {
 
   // Makes a new connection, which takes the place of the current one.
   void join(std::size_t window);
+  // Does the same by the detour.
+  void give_back(std::size_t window);
   [[nodiscard]] bool can_rejoin() const;
-  Verdict advance();
+  Verdict advance(bool has_credit);
   void pause(bool is_paused);
-  // Ends the durable session. It is called in each round until it returns true or fails.
+  // Ends the session that the broker keeps. It is called in each round until it returns true or
+  // fails.
   Result<bool, Refusal> erase();
   void close();
 
-  [[nodiscard]] bool is_durable() const { return !durable_id_.empty(); }
+  [[nodiscard]] bool is_durable() const { return is_durable_; }
+  [[nodiscard]] bool is_on_detour() const { return detour_ != Detour::kNone; }
   [[nodiscard]] bool is_shared() const { return filter_.is_shared(); }
   [[nodiscard]] bool has_joined() const { return !members_.empty(); }
   [[nodiscard]] const Member& current() const { return members_.back(); }
@@ -54,6 +63,13 @@ class Subscription {
   std::function<void(const Member&)> on_gone;  // The broker takes this member's messages back.
 
  private:
+  enum class Detour : std::uint8_t { kNone, kJoining, kGoing, kAway, kReturning };
+
+  [[nodiscard]] std::string passing_id() const;
+  // With an expiry, even of 0, the member resumes the kept session.
+  void add_member(std::size_t window, std::optional<std::uint32_t> expiry_seconds);
+  Verdict follow_detour(bool has_credit);
+  void retire_former_members();
   Verdict subscribe(Member& member);
   void take(Member& member, const mqtt::Publish& publish);
   bool drop_former_filters(Member& member, const mqtt::Publish& publish);
@@ -62,8 +78,12 @@ class Subscription {
   Context& context_;
   const std::string address_;
   const mqtt::TopicFilter filter_;
+  const bool is_durable_;
+  Detour detour_ = Detour::kNone;
+  Instant away_since_;
+  std::size_t window_after_detour_ = 0;
   std::uint32_t identifier_ = 0;
-  std::string durable_id_;
+  std::string kept_id_;  // This is the client id of a durable link, or of the last detour.
   std::string dropped_filter_;
   std::list<Member> members_;  // The last is the current one.
   std::unique_ptr<Uplink> eraser_;
