@@ -44,6 +44,10 @@ foreach(
   broker/http
   broker/gateway
   broker/gateway/http
+  broker/gateway/amqp
+  broker/gateway/coap
+  broker/gateway/relay
+  broker/gateway/relay/child
   broker/net
   broker/admin
   broker/session/tracing/otlp

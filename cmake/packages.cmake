@@ -3,7 +3,7 @@
 #   fmt::fmt  tl::expected  Threads::Threads  asio::asio  OpenSSL::SSL  OpenSSL::Crypto
 #   PkgConfig::argon2  prometheus-cpp::core  CLI11::CLI11  tomlplusplus::tomlplusplus
 #   nlohmann_json::nlohmann_json  protobuf::libprotobuf-lite  benchmark::benchmark
-#   RocksDB::rocksdb-shared  PkgConfig::jemalloc  gRPC::grpc++  CURL::libcurl
+#   RocksDB::rocksdb-shared  PkgConfig::jemalloc  gRPC::grpc++  CURL::libcurl  PkgConfig::seccomp
 #
 # The Debian packages that bring them are listed in deploy/packages.txt.
 
@@ -26,7 +26,16 @@ if(RocksDB_VERSION VERSION_LESS 7.8)
   message(FATAL_ERROR "Godwit needs RocksDB 7.8 or later, and ${RocksDB_DIR} has ${RocksDB_VERSION}")
 endif()
 pkg_check_modules(argon2 REQUIRED IMPORTED_TARGET libargon2)
+pkg_check_modules(seccomp REQUIRED IMPORTED_TARGET libseccomp>=2.5)
 pkg_check_modules(jemalloc REQUIRED IMPORTED_TARGET jemalloc)
+
+# Debian has neither a package file nor an unversioned name for Proton's core library. The name pins
+# the ABI, which matters because proton/sasl_plugin.h calls itself internal.
+find_path(PROTON_INCLUDE_DIR proton/sasl_plugin.h REQUIRED)
+find_library(PROTON_CORE_LIBRARY libqpid-proton-core.so.10 REQUIRED)
+add_library(Proton::core INTERFACE IMPORTED)
+target_include_directories(Proton::core SYSTEM INTERFACE "${PROTON_INCLUDE_DIR}")
+target_link_libraries(Proton::core INTERFACE "${PROTON_CORE_LIBRARY}")
 
 find_path(ASIO_INCLUDE_DIR asio.hpp REQUIRED)
 add_library(asio::asio INTERFACE IMPORTED)

@@ -3,6 +3,7 @@
 #include "base/os/open_files.h"
 #include "base/os/processors.h"
 #include "broker/cli/command_line.h"
+#include "broker/gateway/relay/child/program.h"
 
 #ifdef GODWIT_MUTANTS
 #include <cstdlib>
@@ -19,6 +20,9 @@ const char* malloc_conf = "background_thread:true,max_background_threads:1,overs
 }
 
 int main(int argc, char** argv) {
+  if (argc > 1 && argv[1] == godwit::child::kCommand) {
+    godwit::child::run({argv + 2, argv + argc});
+  }
 #ifdef GODWIT_MUTANTS
   // This lets tests/checker run a whole broker with a planted bug.
   if (const char* number = std::getenv("PLANTED_BUG"); number != nullptr) {

@@ -1,6 +1,7 @@
 add_room(node
   SOURCES listeners/gateway_settings.cc listeners/listeners.cc node.cc reload.cc serve.cc shutdown.cc start_log.cc
           admin/administration.cc admin/current_logins.cc admin/live_access.cc admin/node_host.cc
+          listeners/amqp_supervisor.cc
           process/listen_problem.cc process/log_output.cc process/log_sink.cc
           process/service_manager.cc
           shards/backup/backup_exchange.cc shards/backup/backup_job.cc shards/client_drain.cc
@@ -15,6 +16,7 @@ add_room(node
   HEADERS io_share.h listeners/gateway_settings.h listeners/listeners.h node.h reload.h serve.h start_log.h
           admin/administration.h admin/current_logins.h admin/live_access.h
           admin/login_gate.h admin/node_host.h
+          listeners/amqp_supervisor.h
           process/control_socket.h process/listen_problem.h process/log_output.h process/log_sink.h
           process/service_manager.h process/stop_request.h
           shards/backup/backup_exchange.h shards/backup/backup_job.h shards/client_drain.h
@@ -25,6 +27,6 @@ add_room(node
           store/node_time.h store/peer_disks.h store/shard_store.h store/storage_probe.h
           store/edge_store.h store/stored_shards.h store/volatile_store.h
           shards/workers/lent_turns.h shards/workers/mail_budget.h shards/workers/worker_threads.h
-  MAY_USE base os mqtt access crypto front gateway door net admin storage rocksdb membership replica
-          shard_server peer transport otlp config
+  MAY_USE base os mqtt access crypto front gateway coap door net admin storage rocksdb membership replica
+          shard_server peer transport otlp config relay child
   PACKAGES fmt::fmt nlohmann_json::nlohmann_json)

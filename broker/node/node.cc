@@ -78,6 +78,7 @@ net::IoThreadSettings thread_settings(const config::Config& config) {
       .deadline = config.limits.handshake_deadline,
       .unfinished_max = std::max<std::size_t>(1, config.limits.handshakes_max / for_clients)};
   settings.gateways = gateway_settings(config);
+  settings.dtls = {config.coap.dtls_peers_max, settings.handshakes.unfinished_max};
   settings.close_grace = config.limits.close_grace;
   settings.drain_deadline = std::chrono::seconds(config.drain_seconds) - spreading_time(config);
   return settings;
@@ -199,9 +200,10 @@ Result<std::unique_ptr<Node>, Problems> Node::build(config::Loaded loaded, const
                          .distributor = *node->distributor_,
                          .probe = node->listener_probe_,
                          .log = node->net_log_},
-                        problems);
+                        *node->mailboxes()[coap_thread(node->config_).value()], problems);
   node->bound_ = node->listeners_.bound();
   node->bind_http(problems);
+  node->amqp_.start(node->mailboxes(), problems);
   if (!problems.empty()) {
     return fail(std::move(problems));
   }
@@ -211,6 +213,7 @@ Result<std::unique_ptr<Node>, Problems> Node::build(config::Loaded loaded, const
 void Node::build_io_shares() {
   IoShareSettings settings{.front = front_settings(config_, crypto::make_hash_key()),
                            .thread = thread_settings(config_)};
+  amqp_.add_relay(settings.thread.gateways);
   settings.front.logins = &logins_;
   settings.front.own_records = &access_;
   settings.front.stages = {&needs_.clock, spans_.sink(), config_.tracing.untraced_one_in};
@@ -285,8 +288,7 @@ void Node::build_administration(config::Origins origins) {
       config::LoadedConfig{config_, std::move(origins)}, files_, needs_.ticket_key,
       Reload::Needs{needs_.sources, needs_.clock, needs_.sink, log_, access_, *administration_,
                     listeners_, http_.get(), *shards_, service_metrics_});
-  if (config_.tls.reload_check_seconds > 0 &&
-      config::first_expiry_seconds(files_.certificates) != 0) {
+  if (config_.tls.reload_check_seconds > 0 && config::uses_tls(files_.certificates)) {
     service_.every(std::chrono::seconds(config_.tls.reload_check_seconds),
                    [this] { reload_->look_at_tls_files(); });
   }

@@ -23,6 +23,7 @@
 #include "broker/node/admin/current_logins.h"
 #include "broker/node/admin/login_gate.h"
 #include "broker/node/io_share.h"
+#include "broker/node/listeners/amqp_supervisor.h"
 #include "broker/node/listeners/listeners.h"
 #include "broker/node/process/log_sink.h"
 #include "broker/node/process/service_manager.h"
@@ -143,6 +144,7 @@ class Node {
   // These run on the service thread and are declared after it. They are destroyed after that thread
   // has stopped, but before `service_` is destroyed.
   Listeners listeners_;
+  AmqpSupervisor amqp_{{config_, needs_.sources.environment, service_, needs_.clock, log_}};
   std::unique_ptr<net::HttpServer> http_;
   std::unique_ptr<net::HttpServer> control_;  // Null without a disk.
   std::unique_ptr<Administration> administration_;

@@ -45,6 +45,7 @@ void Node::stop() {
   // 1. /readyz returns 503 to turn load balancers away, and no new connection is accepted.
   operations_->set_phase(NodeOperations::Phase::kStopping);
   listeners_.close();
+  amqp_.stop();
   if (config_.cluster.is_edge()) {
     drain_edge();
   }

@@ -12,3 +12,5 @@ add_fuzz_target(shard SOURCES fuzz_shard.cc MAY_USE base mqtt session routing re
 add_fuzz_target(peer SOURCES fuzz_peer.cc MAY_USE base raft peer)
 add_fuzz_target(stored SOURCES fuzz_stored.cc MAY_USE base storage raft replica)
 add_fuzz_target(membership SOURCES fuzz_membership.cc MAY_USE base raft membership)
+add_fuzz_target(relay_frame SOURCES fuzz_relay_frame.cc MAY_USE base relay)
+add_fuzz_target(amqp SOURCES fuzz_amqp.cc MAY_USE base mqtt amqp)

@@ -1,8 +1,8 @@
 #include "broker/front/connections/connect_flow.h"
 
+#include <algorithm>
 #include <string_view>
 #include <utility>
-#include <algorithm>
 
 #include "base/check.h"
 #include "broker/front/state/connect_packet.h"

@@ -88,7 +88,7 @@ struct Connection {
   bool answered_early : 1 = false;  // Copied from PeerInfo.
   bool is_bridge : 1 = false;       // The CONNECT had mqtt::kBridgeBit.
   bool is_local : 1 = false;        // The peer is a PeerKind::kLocalClient.
-  bool is_quiet : 1 = false;  // Copied from PeerInfo.
+  bool is_quiet : 1 = false;        // Copied from PeerInfo.
   bool is_suspended : 1 = false;    // Input and output wait for the renewal of a lease (P-7).
   bool fanning_out = false;         // Input waits for a fan-out over several turns.
   bool had_its_turn = false;        // No more input is processed in this turn.

@@ -6,48 +6,29 @@
 namespace godwit::gateway {
 
 LocalClient::LocalClient(Needs needs)
-    : context_(needs.context),
+    : LocalConnection(needs.context, needs.index),
       mqtt_(std::move(needs.settings)),
       current_until_(now() + Limits::kLogin),
       used_(now()),
-      index_(needs.index),
-      access_version_(context_.port.access_version()) {
+      access_version_(gateway_port().access_version()) {
   mqtt_.connect(now());
   wake();
 }
 
-void LocalClient::wake() {
-  if (!std::exchange(is_due_, true)) {
-    context_.due.add(index_);
-  }
-}
-
-void LocalClient::poll_later() {
-  if (!std::exchange(is_polled_, true)) {
-    context_.polled.add(index_);
-  }
-}
-
-void LocalClient::poll(front::Front& front, front::Turn& turn) {
-  is_polled_ = false;
-  receive(front, turn);
-}
-
 void LocalClient::send(front::Front& front, front::Turn& turn) {
-  is_due_ = false;
   // Input that the front holds back is offered again after its effect ResumeInput.
-  if (!mqtt_.output().empty() && front.wants_input(index_)) {
-    mqtt_.sent(front.receive(index_, mqtt_.output(), turn), now());
+  if (!mqtt_.output().empty() && front.wants_input(index())) {
+    mqtt_.sent(front.receive(index(), mqtt_.output(), turn), now());
     go_on();
   }
 }
 
 void LocalClient::receive(front::Front& front, front::Turn& turn) {
   const std::size_t output_before = mqtt_.output().size();
-  const front::WriteBuffer& buffer = front.write_buffer(index_);
+  const front::WriteBuffer& buffer = front.write_buffer(index());
   for (ByteView chunk; is_open() && takes_output() && buffer.gather({&chunk, 1}) == 1;) {
     take(chunk);
-    front.written(index_, chunk.size(), turn);
+    front.written(index(), chunk.size(), turn);
   }
   if (is_open() && !buffer.empty()) {
     poll_later();

@@ -10,11 +10,11 @@
 
 #include "broker/client/client.h"
 #include "broker/front/front.h"
-#include "broker/gateway/local/context.h"
+#include "broker/gateway/local/local_connection.h"
 
 namespace godwit::gateway {
 
-class LocalClient : protected client::ClientEvents {
+class LocalClient : public LocalConnection, protected client::ClientEvents {
  public:
   struct Needs {
     LocalContext& context;
@@ -24,24 +24,17 @@ class LocalClient : protected client::ClientEvents {
   explicit LocalClient(Needs needs);
   ~LocalClient() override = default;
 
-  // LocalClients calls these for a client that is due, that has output in the front, and that the
-  // front has closed.
-  void send(front::Front& front, front::Turn& turn);
-  void receive(front::Front& front, front::Turn& turn);
-  void lost() { mqtt_.lost(*this); }
-  // Makes LocalClients call `send` in the next turn.
-  void wake();
-  // LocalClients calls this once after `poll_later`, before it flushes sockets.
-  void poll(front::Front& front, front::Turn& turn);
-  void sweep();
-
-  [[nodiscard]] bool is_open() const { return mqtt_.open(); }
-  [[nodiscard]] bool is_online() const { return mqtt_.online(); }
+  void receive(front::Front& front, front::Turn& turn) override;
+  void lost() override { mqtt_.lost(*this); }
   // A client without requests ends when it has been idle for long.
-  [[nodiscard]] virtual bool has_requests() const = 0;
+  void sweep() override;
+
+  [[nodiscard]] bool is_open() const override { return mqtt_.open(); }
+  [[nodiscard]] bool is_online() const { return mqtt_.online(); }
   // Returns false if a new request must log in anew.
   [[nodiscard]] bool is_current() const {
-    return is_open() && now() < current_until_ && access_version_ == context_.port.access_version();
+    return is_open() && now() < current_until_ &&
+           access_version_ == gateway_port().access_version();
   }
   // Makes the client end with its present requests.
   void retire() { current_until_ = now(); }
@@ -61,11 +54,8 @@ class LocalClient : protected client::ClientEvents {
                                                              mqtt::SubscriptionOptions options);
   // Disconnects. The client is destroyed in the next turn.
   void disconnect();
-  void poll_later();
 
   [[nodiscard]] client::Client& protocol() { return mqtt_; }
-  [[nodiscard]] Instant now() const { return context_.now; }
-  [[nodiscard]] front::ConnectionIndex index() const { return index_; }
 
   void refused(const client::Refusal& refusal) override;
   void message(const mqtt::Publish& /*message*/) override {}
@@ -76,18 +66,15 @@ class LocalClient : protected client::ClientEvents {
   void disconnected(const client::Ending& ending) override { failed(ending.reason, ending.text); }
 
  private:
+  void send(front::Front& front, front::Turn& turn) override;
   void take(ByteView bytes);
 
-  LocalContext& context_;
   client::Client mqtt_;
   Bytes unfinished_;  // This is the beginning of a packet from the front.
   Instant current_until_;
   Instant used_;
-  const front::ConnectionIndex index_;
   const std::uint32_t access_version_;
   mqtt::PacketId subscribe_id_;
-  bool is_due_ = false;
-  bool is_polled_ = false;
 };
 
 }  // namespace godwit::gateway

@@ -11,8 +11,8 @@ LocalClient* LocalClients::find_shared(const Caller& caller) {
   if (const auto found = caller.purpose ? shared_.find(key_of(caller)) : shared_.end();
       found != shared_.end()) {
     Entry& entry = all_.at(found->second.value());
-    if (entry.client->is_current()) {
-      return entry.client.get();
+    if (auto* client = static_cast<LocalClient*>(entry.client.get()); client->is_current()) {
+      return client;
     }
     stop_sharing(entry);
   }
@@ -36,23 +36,36 @@ Result<LocalClient*, mqtt::ReasonCode> LocalClients::log_in(const Caller& caller
   if (!client::check(settings)) {
     return fail(mqtt::ReasonCode::kClientIdentifierNotValid);
   }
+  front::ConnectionIndex index;
+  auto* client = static_cast<LocalClient*>(
+      connect(caller, [&](LocalContext& context, front::ConnectionIndex its) {
+        index = its;
+        return make({context, index, std::move(settings)});
+      }));
+  if (client == nullptr) {
+    return fail(mqtt::ReasonCode::kServerShuttingDown);
+  }
+  if (caller.purpose && settings_.shared_clients.take_one_of(Limits::kSharedClients)) {
+    all_.at(index.value()).shared = shared_.emplace(key_of(caller), index).first;
+  } else {
+    client->retire();
+  }
+  return client;
+}
+
+LocalConnection* LocalClients::connect(const Caller& caller, const MakeConnection& make) {
   front::Turn turn{now()};
   const auto index = front_.accept({.address = std::string(caller.address),
                                     .answered_early = caller.answered_early,
                                     .shakes_hands = true,
-                                    .kind = front::PeerKind::kLocalClient, .is_quiet = caller.is_quiet},
+                                    .kind = front::PeerKind::kLocalClient,
+                                    .is_quiet = caller.is_quiet},
                                    turn);
   if (!index) {
-    return fail(mqtt::ReasonCode::kServerShuttingDown);
+    return nullptr;
   }
   front_.identified(*index, {.certificate_name = std::string(caller.certificate_name)}, turn);
-  Entry& entry =
-      all_[index->value()] = {make({context_, *index, std::move(settings)}), shared_.end()};
-  if (caller.purpose && settings_.shared_clients.take_one_of(Limits::kSharedClients)) {
-    entry.shared = shared_.emplace(key_of(caller), *index).first;
-  } else {
-    entry.client->retire();
-  }
+  const Entry& entry = all_[index->value()] = {make(context_, *index), shared_.end()};
   next_sweep_ = std::min(next_sweep_, now() + Limits::kSweep);
   return entry.client.get();
 }
@@ -83,7 +96,7 @@ const std::string& LocalClients::key_of(const Caller& caller) {
   return key_.assign(key.data(), key.size());
 }
 
-LocalClient* LocalClients::find(front::ConnectionIndex index) {
+LocalConnection* LocalClients::find(front::ConnectionIndex index) {
   const auto found = all_.find(index.value());
   return found == all_.end() ? nullptr : found->second.client.get();
 }
@@ -97,20 +110,20 @@ void LocalClients::remove(front::ConnectionIndex index) {
 
 void LocalClients::flush(front::ConnectionIndex index, front::Turn& turn) {
   set_now(turn.now);
-  if (LocalClient* client = find(index)) {
+  if (LocalConnection* client = find(index)) {
     client->receive(front_, turn);
   }
 }
 
 void LocalClients::resume(front::ConnectionIndex index) {
-  if (LocalClient* client = find(index)) {
+  if (LocalConnection* client = find(index)) {
     client->wake();
   }
 }
 
 void LocalClients::close(front::ConnectionIndex index, front::Turn& turn) {
   flush(index, turn);
-  if (LocalClient* client = find(index)) {
+  if (LocalConnection* client = find(index)) {
     client->lost();
     remove(index);
   }
@@ -123,11 +136,11 @@ void LocalClients::advance(front::Turn& turn) {
     next_sweep_ = all_.empty() ? kNever : turn.now + Limits::kSweep;
   }
   context_.due.work_off([&](front::ConnectionIndex index) {
-    LocalClient* client = find(index);
+    LocalConnection* client = find(index);
     if (client == nullptr) {
       return;
     }
-    client->send(front_, turn);
+    client->take_turn(front_, turn);
     // A client that has disconnected is freed without waiting for the front.
     if (!client->is_open()) {
       if (front_.awaits_authentication(front_.at(index).id)) {
@@ -142,7 +155,7 @@ void LocalClients::advance(front::Turn& turn) {
 void LocalClients::poll_all(front::Turn& turn) {
   set_now(turn.now);
   context_.polled.work_off([&](front::ConnectionIndex index) {
-    if (LocalClient* client = find(index)) {
+    if (LocalConnection* client = find(index)) {
       client->poll(front_, turn);
     }
   });

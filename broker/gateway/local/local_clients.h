@@ -25,7 +25,7 @@ struct Caller {
   std::string_view credentials;             // Neither this text nor the next has a line end.
   std::optional<std::string_view> purpose;  // Callers with the same one share a client.
   std::string_view id_prefix = front::kHttpClientPrefix;  // A generated client id begins so.
-  bool is_quiet = true;  // See front::PeerInfo.
+  bool is_quiet = true;                                   // See front::PeerInfo.
 
   [[nodiscard]] std::string_view host() const { return address.substr(0, address.rfind(':')); }
 };
@@ -55,6 +55,10 @@ class LocalClients {
   [[nodiscard]] Result<LocalClient*, mqtt::ReasonCode> log_in(const Caller& caller,
                                                               client::ClientSettings settings,
                                                               const Make& make);
+  // Makes a connection whose MQTT bytes the gateway supplies. Returns null while the front stops.
+  using MakeConnection =
+      std::function<std::unique_ptr<LocalConnection>(LocalContext&, front::ConnectionIndex)>;
+  [[nodiscard]] LocalConnection* connect(const Caller& caller, const MakeConnection& make);
   // Returns the one thread of this node that serves what the user has under this name.
   [[nodiscard]] ThreadIndex home_of(std::string_view user, std::string_view name) const;
   // The I/O thread calls Gateway::depart for these sockets at the end of the turn.
@@ -81,12 +85,12 @@ class LocalClients {
  private:
   using Shared = std::map<std::string, front::ConnectionIndex, std::less<>>;
   struct Entry {
-    std::unique_ptr<LocalClient> client;
+    std::unique_ptr<LocalConnection> client;  // A shared one is a LocalClient.
     Shared::iterator shared;  // It is the end if no further request finds the client.
   };
 
   [[nodiscard]] const std::string& key_of(const Caller& caller);
-  [[nodiscard]] LocalClient* find(front::ConnectionIndex index);
+  [[nodiscard]] LocalConnection* find(front::ConnectionIndex index);
   void stop_sharing(Entry& entry);
   void poll_all(front::Turn& turn);
   void remove(front::ConnectionIndex index);

@@ -4,18 +4,45 @@
 
 #include "broker/access/crypto/kernel_random.h"
 #include "broker/config/listener_kind.h"
+#include "broker/gateway/coap/server.h"
 #include "broker/gateway/http/door.h"
 #include "broker/net/accept/placement.h"
 #include "broker/node/listeners/listeners.h"
 
 namespace godwit::node {
+namespace {
+
+coap::Settings coap_settings(const config::Config& config) {
+  coap::Settings settings{
+      .key = crypto::make_hash_key(),
+      .devices_max = config.coap.devices_max,
+      .ack_timeout = std::chrono::milliseconds(config.coap.ack_timeout_milliseconds),
+      .ping_after = std::chrono::seconds(config.coap.ping_seconds),
+      .session_expiry_seconds = config.coap.session_expiry_seconds};
+  std::uint16_t number = 0;
+  for (const config::ListenerKind& kind : config::kListenerKinds) {
+    for (const config::ListenerConfig& listener : config.listeners.*kind.list) {
+      if (!listener.verify_addresses) {
+        settings.trusting_listeners.push_back(number);
+      }
+      ++number;
+    }
+  }
+  return settings;
+}
+
+}  // namespace
 
 gateway::GatewaySettings gateway_settings(const config::Config& config) {
   gateway::GatewaySettings settings;
   settings.makers[gateway::GatewayId::kHttp] = door::door_with(
       {door_origins(config.listeners), config.profile == config::Profile::kDevelopment});
+  if (!config.listeners.coap.empty() || !config.listeners.coaps.empty()) {
+    settings.makers[gateway::GatewayId::kCoap] = coap::server_with(coap_settings(config));
+  }
   settings.clients.id_key = crypto::make_hash_key();
-  settings.clients.first_home = net::first_thread_for_clients(config.io_threads, config.shard_threads);
+  settings.clients.first_home =
+      net::first_thread_for_clients(config.io_threads, config.shard_threads);
   return settings;
 }
 

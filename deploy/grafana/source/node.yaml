@@ -191,7 +191,7 @@ rows:
         "refused: {{reason}}": rate(godwit_coap_refused_total[$__rate_interval])
         "handshake {{outcome}}": rate(godwit_dtls_handshakes_total{outcome!="done"}[$__rate_interval])
         "datagram dropped: {{reason}}": rate(godwit_udp_dropped_total[$__rate_interval])
-        unreachable: rate(godwit_coap_unreachable_total[$__rate_interval])
+        unreachable: rate(godwit_coap_unanswered_total[$__rate_interval])
     - title: AMQP errors
       help: docs/amqp.md explains the refusals. A failure of the AMQP process closes all AMQP connections of the node.
       unit: rate

@@ -15,7 +15,9 @@
 
 namespace godwit::coap {
 
-using namespace std::chrono_literals;
+using std::chrono_literals::operator""h;
+using std::chrono_literals::operator""min;
+using std::chrono_literals::operator""s;
 using enum OptionNumber;
 using Numbers = std::map<OptionNumber, std::uint32_t>;
 

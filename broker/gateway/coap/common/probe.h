@@ -21,7 +21,7 @@ struct Probe {
                                  "Notifications that CoAP devices have acknowledged."})),
         retransmissions(sheet.add({MetricKind::kCounter, "godwit_coap_retransmissions_total",
                                    "Confirmable CoAP messages that were sent again."})),
-        unanswered(sheet.add({MetricKind::kCounter, "godwit_coap_unreachable_total",
+        unanswered(sheet.add({MetricKind::kCounter, "godwit_coap_unanswered_total",
                               "Confirmable CoAP messages that were given up unanswered."})),
         duplicates(sheet.add({MetricKind::kCounter, "godwit_coap_duplicates_total",
                               "Repeated CoAP requests that were not carried out again."})),
