@@ -57,12 +57,17 @@ void route_read(const std::shared_ptr<Context>& context, const Ticket& ticket,
 // The response has no payload, which a device might take for one more message.
 void route_cancel(const std::shared_ptr<Context>& context, const Ticket& ticket,
                   const Request& request, Resource resource) {
+  // No login comes before these answers, so they take no place among the recent requests.
+  const auto answer_empty = [&] { ticket.device->answer(ticket.request, {{}, resource, {}}); };
   if (Observer* observer = Observer::find(*ticket.device, resource)) {
+    if (observer->token != ticket.device->find(ticket.request)->head.token) {
+      return answer_empty();  // RFC 7641 section 4.1: it means an earlier registration.
+    }
     observer->leave();
   }
   const Login login(context, ticket, request.client_name);
   if (request.keeps_session || login.device_id().empty()) {
-    return ticket.confirm();
+    return answer_empty();
   }
   client::ClientSettings settings;
   settings.client_id = login.observation_id(request.topic);

@@ -110,7 +110,9 @@ void Server::take_request(Sender& sender, const Message& message, ByteView datag
   if (answers_repetition(sender, exchange, *request)) {
     return context.probe.duplicates.increment();
   }
-  if (!to.is_proven && counts_echo && (request->kind == Request::kObserve || is_half_full())) {
+  const bool lists_topics = request->kind == Request::kDiscover && !request->topic.empty();
+  if (!to.is_proven && counts_echo &&
+      (request->kind == Request::kObserve || lists_topics || is_half_full())) {
     return challenge(context, sender.peer, exchange);
   }
   if (const auto problem = lack_of_room(sender, *request)) {

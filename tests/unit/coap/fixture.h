@@ -37,7 +37,7 @@ struct Got {
 };
 
 class CoapTest : public testing::Test {
- protected:
+ public:
   static constexpr std::uint16_t kPlain = 1;
   static constexpr std::uint16_t kSensor = 99;
   static constexpr std::uint16_t kLamp = testkit::CoapWorld::kFirstSecure;

@@ -64,6 +64,9 @@ TEST_F(CoapObserve, OnlyADeregistrationWithoutKeepEndsTheSession) {
   for (const char* uri : {"ps/a?keep=true", "ps/a"}) {
     observe(kLamp, uri);
     EXPECT_EQ(next(kLamp).payload, "1");
+    ask(kLamp, {Code::kGet, uri, "", {{kObserve, 1}}});
+    EXPECT_EQ(world->metric("godwit_coap_observations"), 1);
+    last_id += 254;  // The next request has the token of the registration.
     EXPECT_EQ(ask(kLamp, {Code::kGet, uri, "", {{kObserve, 1}}}).code, "2.05");
   }
   observe(kLamp, "ps/a");
@@ -114,6 +117,36 @@ TEST_F(CoapObserve, ASlowDeviceLosesOnlyTheOldestQos0Messages) {
   EXPECT_EQ(second.payload, "second");
   EXPECT_EQ(reply(kLamp, second).payload, "46");
   EXPECT_EQ(world->metric("godwit_messages_dropped_total"), 46);
+}
+
+TEST_F(CoapObserve, ASlowDeviceHoldsFewBytes) {
+  observe(kLamp, "ps/a");
+  for (int number = 0; number < 30; ++number) {
+    ask(kSensor, {Code::kPost, "ps/a", std::string(60'000, 'x'), {}, Type::kNonConfirmable});
+  }
+  EXPECT_LT(world->metric("godwit_coap_held_bytes"), 700'000);
+}
+
+TEST_F(CoapObserve, ABlockOfAReadDoesNotCountForANotification) {
+  observe(kLamp, "ps/a");
+  ask(kSensor, {Code::kPut, "ps/a", std::string(100, 'r')});
+  reply(kLamp, next(kLamp));
+  ask(kLamp, {Code::kGet, "ps/a", "", {{kBlock2, Block{.exponent = 0}.value()}}});
+  post("ps/a", std::string(1'030, 'x'));
+  next(kLamp);
+  EXPECT_EQ(ask(kLamp, {Code::kGet, "ps/a", "", {{kBlock2, Block{1}.value()}}}).code, "2.05");
+  EXPECT_EQ(next(kLamp).code, "none");
+}
+
+TEST_F(CoapObserve, ALateCopyOfARegistrationHoldsNothingUp) {
+  ask(kSensor, {Code::kPut, "ps/a", std::string(1'030, 'r')});
+  const Bytes registration = datagram_of({Code::kGet, "ps/a", "", {{kObserve, 0}}});
+  send(kLamp, registration);
+  ask(kLamp, {Code::kGet, "ps/a", "", {{kBlock2, Block{1}.value()}}});
+  reply(kLamp, next(kLamp));
+  send(kLamp, registration);
+  post("ps/a", "1");
+  EXPECT_EQ(next(kLamp).payload, "1");
 }
 
 TEST_F(CoapObserve, AnIdleDeviceStaysWhileItAnswersPings) {

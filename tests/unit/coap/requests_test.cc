@@ -82,6 +82,34 @@ TEST_F(CoapRequests, UnprovenSendersLeaveHalfOfThePlaces) {
   EXPECT_EQ(codes, "2.04 2.04 4.01 2.04 2.04 5.03 ");
 }
 
+TEST_F(CoapRequests, AStrangerCausesNoListingAndKeepsNoPlace) {
+  world.emplace(testkit::CoapOptions{.allows_anonymous = false});
+  const std::uint32_t echo = ask(kPlain, {Code::kGet, "ps"}).options[kEcho];
+  EXPECT_EQ(world->metric("godwit_coap_requests_total"), 0);
+  EXPECT_EQ(ask(kPlain, {Code::kGet, ".well-known/core", "", {{kEcho, echo}}}).code, "2.05");
+  world->pass(2s);
+  EXPECT_EQ(world->metric("godwit_coap_devices"), 0);
+}
+
+TEST_F(CoapRequests, AFinishedReadHoldsNothing) {
+  ask(kSensor, {Code::kPut, "ps/a", std::string(1'030, 'r')});
+  ask(kLamp, {Code::kGet, "ps/a"});
+  const Bytes last = datagram_of({Code::kGet, "ps/a", "", {{kBlock2, Block{1}.value()}}});
+  const Got got = send(kLamp, last);
+  world->pass(1s);
+  EXPECT_EQ(world->metric("godwit_coap_held_bytes"), 0);
+  EXPECT_EQ(send(kLamp, last).options, got.options);
+}
+
+TEST_F(CoapRequests, ADeviceHasFewNamesAtATime) {
+  for (int number = 0; number < 256; ++number) {
+    post(fmt::format("ps/a?client={}", number), "1");
+  }
+  EXPECT_EQ(ask(kSensor, {Code::kPost, "ps/a?client=more", "1"}).code, "4.29");
+  world->pass(2min);
+  post("ps/a?client=more", "1");
+}
+
 TEST_F(CoapRequests, AFullWindowAsksToTryAgain) {
   ask(kLamp, {Code::kPut, "ps/a", "0"});
   world->holds_shards = true;

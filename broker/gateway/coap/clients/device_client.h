@@ -44,7 +44,7 @@ class Login {
 
   // Returns null if it has refused the request.
   template <class Client, class... Arguments>
-  Client* make(client::ClientSettings settings, Arguments&&... arguments) const {
+  Client* make(client::ClientSettings&& settings, Arguments&&... arguments) const {
     return static_cast<Client*>(
         log_in(std::move(settings), Client::kIsQuiet, [&](DeviceClient::Needs needs) {
           return std::make_unique<Client>(std::move(needs), context_,

@@ -138,10 +138,13 @@ void Observer::message(const mqtt::Publish& message) {
   context().budget.hold(held_bytes_, held_bytes_ + held_.back().message->size_bytes());
   if (message.payload.size() > kPayloadBytesMax) {
     drop(&held_.back(), front::DropReason::kTooLarge);
-  } else if (held_.size() > Limits::kHeldMessages) {
-    static_assert(Limits::kHeldMessages > Limits::kWindow);
-    drop(std::ranges::find(held_.begin() + 1, held_.end(), mqtt::kNoPacketId, &Held::id),
-         front::DropReason::kWriteBufferFull);
+  }
+  while (held_.size() > Limits::kHeldMessages || held_bytes_ > Limits::kHeldBytes) {
+    Held* oldest = std::ranges::find(held_.begin() + 1, held_.end(), mqtt::kNoPacketId, &Held::id);
+    if (oldest == held_.end()) {
+      break;
+    }
+    drop(oldest, front::DropReason::kWriteBufferFull);
   }
   notify_next();
 }
@@ -168,6 +171,9 @@ void Observer::acknowledged() {
   if (std::exchange(phase_, Phase::kIdle) == Phase::kNotifying) {
     context().probe.notifications.increment();
     release(held_.begin());
+  } else {
+    registration_.device->remember(
+        registration_.request);  // The device would ignore a second response.
   }
   notify_next();
 }

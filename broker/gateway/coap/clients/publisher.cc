@@ -13,10 +13,13 @@ void Publisher::serve(const std::shared_ptr<Context>& context, Ticket ticket,
   const auto known = context->publishers.find(key);
   Publisher* publisher = known == context->publishers.end() ? nullptr : known->second;
   if (publisher == nullptr || !publisher->is_open()) {
+    if (ticket.device->publishers() == Limits::kPublishers) {
+      return ticket.refuse({Problem::kQuotaExceeded, "The device uses too many client names."});
+    }
     const Login login(context, ticket, request.client_name);
     client::ClientSettings settings;
     settings.client_id = login.device_id();
-    publisher = login.make<Publisher>(std::move(settings), key);
+    publisher = login.make<Publisher>(std::move(settings), key, ticket.device);
     if (publisher == nullptr) {
       return;
     }
@@ -36,12 +39,15 @@ void Publisher::serve(const std::shared_ptr<Context>& context, Ticket ticket,
   publisher->take(std::move(ticket), request.has_more_blocks() ? nullptr : &message);
 }
 
-Publisher::Publisher(Needs needs, std::shared_ptr<Context> context, std::uint64_t key)
-    : DeviceClient(std::move(needs), std::move(context)), key_(key) {
+Publisher::Publisher(Needs needs, std::shared_ptr<Context> context, std::uint64_t key,
+                     std::shared_ptr<Device> maker)
+    : DeviceClient(std::move(needs), std::move(context)), key_(key), maker_(std::move(maker)) {
+  ++maker_->publishers();
   this->context().publishers[key] = this;
 }
 
 Publisher::~Publisher() {
+  --maker_->publishers();
   context().budget.hold(held_bytes_, 0);
   auto& all = context().publishers;
   if (const auto found = all.find(key_); found != all.end() && found->second == this) {
@@ -70,6 +76,7 @@ void Publisher::publish(Ticket ticket, const mqtt::Publish& message) {
   if (!id) {
     return ticket.refuse(problem_of(id.error()));
   }
+  ticket.device->note_login();
   wake();
   go_on();
   if (*id == mqtt::kNoPacketId) {

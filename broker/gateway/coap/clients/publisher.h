@@ -18,7 +18,8 @@ class Publisher final : public DeviceClient {
   static void serve(const std::shared_ptr<Context>& context, Ticket ticket, const Request& request,
                     mqtt::Qos qos);
 
-  Publisher(Needs needs, std::shared_ptr<Context> context, std::uint64_t key);
+  Publisher(Needs needs, std::shared_ptr<Context> context, std::uint64_t key,
+            std::shared_ptr<Device> maker);
   ~Publisher() override;
 
  private:
@@ -41,6 +42,7 @@ class Publisher final : public DeviceClient {
   void end(const Problem& problem) override;
 
   const std::uint64_t key_;
+  const std::shared_ptr<Device> maker_;
   Instant wanted_until_;
   std::vector<Waiting> waiting_;  // These requests wait for the login.
   Fifo<InFlight> in_flight_;

@@ -73,6 +73,7 @@ void Reader::go_on() {
 void Reader::finish() {
   disconnect();
   if (read_.ticket.is_open()) {
+    read_.ticket.device->note_login();
     read_.done(read_.ticket, read_.lists ? link_message(read_.lists_collection, links_, now())
                                          : std::move(value_));
   }

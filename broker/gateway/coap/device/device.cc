@@ -119,13 +119,14 @@ void Device::withdraw(const Observation& observation) {
   if (Download* download = transfers_ ? transfers_->download_of(observation.resource) : nullptr;
       download != nullptr && download->observation == &observation) {
     download->observation = nullptr;
+    download->served_bytes = download->message->payload().size();
+    download->until = heard_;
   }
   wake_by(heard_);
 }
 
 void Device::remove(const Observation& observation) {
-  if (auto* found = std::ranges::find(observations_, &observation); found != observations_.end()) {
-    observations_.erase(found);
+  if (std::erase(observations_, &observation) > 0) {
     context_.probe.observations.add(-1);
     withdraw(observation);
   }
@@ -141,7 +142,9 @@ void Device::settle(const Head& head) {
     return;
   }
   heard_ = context_.now();
-  set_proof(heard_ + Limits::kProof);
+  if (head.type == Type::kAcknowledgement) {
+    set_proof(heard_ + Limits::kProof);
+  }
   if (Observation* observation = answered->observation) {
     if (head.type == Type::kReset) {
       observation->leave();
@@ -162,7 +165,7 @@ bool Device::advance() {
   }
   if (observations_.empty()) {
     // A new device would forget the proof, and which message ids the peer has seen.
-    const Instant until = heard_ + (is_proven() ? Limits::kLifetime : Duration());
+    const Instant until = heard_ + (has_logged_in_ && is_proven() ? Limits::kLifetime : Duration());
     if (context_.now() >= until) {
       return transfers_ != nullptr;
     }

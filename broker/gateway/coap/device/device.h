@@ -8,8 +8,9 @@
 #include <optional>
 #include <span>
 #include <string_view>
+#include <vector>
 
-#include "base/containers/thin_vector.h"
+#include "base/containers/fifo.h"
 #include "broker/gateway/coap/device/exchange.h"
 #include "broker/gateway/coap/device/outbox.h"
 #include "broker/gateway/coap/device/transfers.h"
@@ -41,6 +42,9 @@ class Device {
   // A proof until kNever cannot be changed.
   void set_proof(Instant until) { proven_until_ = proven_until_ == kNever ? kNever : until; }
 
+  // Only a device that has logged in keeps its place between requests.
+  void note_login() { has_logged_in_ = true; }
+
   // A request is named by its Exchange::hash. An answer to one that is not open is ignored.
   [[nodiscard]] bool has_room() const { return open_.size() + outbox_.size() < Limits::kRequests; }
   void open(const Exchange& exchange);
@@ -61,9 +65,7 @@ class Device {
   void remember(std::uint64_t request);
   [[nodiscard]] Transfers& transfers();
 
-  [[nodiscard]] std::span<Observation* const> observations() const {
-    return {observations_.data(), observations_.size()};
-  }
+  [[nodiscard]] std::span<Observation* const> observations() const { return observations_; }
   void add(Observation& observation);
   // Takes back what is under way for the observation. Neither function sends.
   void withdraw(const Observation& observation);
@@ -78,6 +80,9 @@ class Device {
   // Tells the device once that its requests and observations have failed.
   void say_farewell(const Problem& problem);
   void close();
+
+  // Returns the number of live publishers that this device has caused.
+  [[nodiscard]] std::uint16_t& publishers() { return publishers_; }
 
  private:
   [[nodiscard]] std::optional<Exchange> take(std::uint64_t request);
@@ -101,9 +106,11 @@ class Device {
   Deadlines::iterator deadline_;
   Fifo<Exchange> open_;
   Outbox outbox_;
-  ThinVector<Observation*> observations_;
+  std::vector<Observation*> observations_;
   std::unique_ptr<Transfers> transfers_;
+  std::uint16_t publishers_ = 0;
   const bool has_user_;
+  bool has_logged_in_ = false;
   bool is_closed_ = false;
 };
 

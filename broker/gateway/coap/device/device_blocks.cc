@@ -83,16 +83,22 @@ bool Device::answer_from_download(std::uint64_t request, Resource resource, cons
   response.observe = asked.has_observe ? download->observe : std::nullopt;
   const std::size_t end = block.offset() + response.payload.size();
   // A late repeat of a request for the message before must not count for this one.
-  const bool goes_on = block.offset() <= download->served_bytes && download->served_bytes < end &&
-                       !context_.recent.has(~request, context_.now());
+  const bool is_new = !context_.recent.has(~request, context_.now());
+  if (is_new) {
+    remember(~request);
+  }
+  const bool goes_on = is_new && !std::exchange(download->has_cut_in, false) &&
+                       block.offset() <= download->served_bytes && download->served_bytes < end;
   if (goes_on) {
     // The device has asked for this notification from a proven address.
     if (download->observation != nullptr) {
       set_proof(context_.now() + Limits::kProof);
     }
-    remember(~request);
     download->served_bytes = end;
-    download->until = context_.now() + Limits::kLifetime;
+    // A repeat of the last request reads the message anew.
+    download->until =
+        context_.now() + (response.has_more_blocks() ? Limits::kLifetime : Duration());
+    wake_by(download->until);
   }
   if (!goes_on || response.has_more_blocks() || download->observation == nullptr) {
     reply(exchange, response);
@@ -103,8 +109,7 @@ bool Device::answer_from_download(std::uint64_t request, Resource resource, cons
   if (exchange.is_confirmable()) {
     send_empty(context_, peer_, Type::kAcknowledgement, exchange.head.id);
   }
-  download->until = context_.now();
-  wake_by(download->until);
+
   outbox_.withdraw(context_, *download->observation);  // The first block has arrived.
   send(exchange.head.token, response, std::exchange(download->observation, nullptr));
   return true;

@@ -45,6 +45,8 @@ Download* Transfers::download_of(Resource resource) {
 void Transfers::keep(Download download) {
   if (Download* old = download_of(download.resource)) {
     if (old->observation == nullptr) {
+      download.has_cut_in = download.observation != nullptr && old->etag != download.etag &&
+                            old->served_bytes < old->message->payload().size();
       *old = std::move(download);
     }
   } else {
