@@ -6,6 +6,7 @@
 #include <sys/mman.h>
 #include <sys/ptrace.h>
 #include <sys/socket.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -51,6 +52,11 @@ TEST(Sandbox, forbids_files_sockets_programs_and_other_processes) {
   EXPECT_TRUE(is_forbidden([] { return maps(1, PROT_READ | PROT_EXEC); }));
   // A container may forbid this call by itself.
   EXPECT_EQ(errno_of([&] { return ptrace(PTRACE_CONT, test, 0, 0) == 0; }, true), EPERM);
+}
+
+TEST(Sandbox, lets_a_late_thread_register) {
+  EXPECT_FALSE(is_forbidden([] { return syscall(SYS_rseq, nullptr, 0, 0, 0) == 0; }));
+  EXPECT_FALSE(is_forbidden([] { return syscall(SYS_set_robust_list, nullptr, 0) == 0; }));
 }
 
 TEST(Sandbox, bounds_memory) {

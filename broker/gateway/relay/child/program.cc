@@ -89,10 +89,10 @@ void send_errors_to_node() {
   std::set_new_handler([] { give_up("out of memory; raise amqp.memory_bytes_max"); });
 }
 
-void serve_node(amqp::Settings settings) {
+void serve_node(Options options) {
   const os::BootClock clock;
   crypto::KernelRandom random;
-  Host host(std::move(settings), random);
+  Host host(std::move(options.translator), options.memory_bytes_max, random);
   Bytes buffer(kReadBytes);
   tell_node(relay::head_of({relay::Kind::kAlive}));
   for (;;) {
@@ -130,11 +130,16 @@ void run(std::span<char* const> arguments) {
   prctl(PR_SET_NAME, kProcessName);
   // This ends a child that hangs. If the node has died already, the pair is closed.
   prctl(PR_SET_PDEATHSIG, SIGKILL);
+  // The initializers of libraries have opened descriptors since the start.
+  closefrom(kPairDescriptor + 1);
+  for (int low = 0; low < (is_sanitized() ? STDERR_FILENO : kPairDescriptor); ++low) {
+    close(low);
+  }
   send_errors_to_node();
   if (const auto entered = enter_sandbox(options->memory_bytes_max); !entered) {
     give_up(entered.error().text);
   }
-  serve_node(std::move(options->translator));
+  serve_node(std::move(*options));
   std::_Exit(os::kExitOk);  // Handlers at exit may need what the sandbox forbids.
 }
 

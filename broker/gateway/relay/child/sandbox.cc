@@ -25,6 +25,8 @@ constexpr std::array kAllowedCalls = {
     // The allocator and its thread make these.
     "brk", "munmap", "mremap", "madvise", "futex", "sched_yield", "getcpu", "nanosleep",
     "clock_nanosleep",
+    // That thread may first run under the filter, and glibc aborts if it cannot register it.
+    "rseq", "set_robust_list",
     // An exit and `abort` make these.
     "exit", "exit_group", "getpid", "gettid", "rt_sigaction", "rt_sigprocmask", "rt_sigreturn",
     "sigaltstack"};
