@@ -153,6 +153,7 @@ class Stage final : private Port {
         ++next;
       } else {
         connection_.receive_mqtt(next->first, std::exchange(next->second, {}), now_);
+        connection_.tick(now_);
         next = answers_.begin();
       }
     }
@@ -202,7 +203,8 @@ class Stage final : private Port {
     } else if (const auto* subscribe = std::get_if<mqtt::Subscribe>(&packet)) {
       mqtt::encode(mqtt::Suback{subscribe->packet_id, {}, codes}, kVersion, out);
     } else if (const auto* unsubscribe = std::get_if<mqtt::Unsubscribe>(&packet)) {
-      mqtt::encode(mqtt::Unsuback{unsubscribe->packet_id, {}, codes}, kVersion, out);
+      const std::byte success{};
+      mqtt::encode(mqtt::Unsuback{unsubscribe->packet_id, {}, {&success, 1}}, kVersion, out);
     } else if (const auto* publish = std::get_if<mqtt::Publish>(&packet);
                publish != nullptr && publish->qos != mqtt::Qos::kAtMostOnce) {
       mqtt::encode(mqtt::PublishAck{mqtt::PacketType::kPuback, publish->packet_id, code, {}},

@@ -13,7 +13,7 @@ fuzz_one() {
   local -a options=(-runs="$runs" -timeout=10 -rss_limit_mb=2048 -print_final_stats=1
     -artifact_prefix="$findings/$name-")
   # With a corpus of small steps the usual schedule spends most of the time on itself.
-  case "$name" in front | amqp) options+=(-entropic=0) ;; esac
+  case "$name" in front | amqp | coap) options+=(-entropic=0) ;; esac
   [ ! -f "tests/fuzz/$name.dict" ] || options+=(-dict="tests/fuzz/$name.dict")
   "build/fuzz/bin/fuzz_$name" "${options[@]}" "$corpus" "tests/data/fuzz/$name"
 }
