@@ -36,7 +36,7 @@ void Connection::receive_mqtt(MqttId id, ByteView bytes, Instant now) {
   if (const auto found = context.uplinks.find(id); found != context.uplinks.end()) {
     context.now = now;
     found->second->receive(bytes);
-    translator_->advance(now);
+    context.deadline = now;  // One round serves a whole batch of calls.
   }
 }
 

@@ -19,7 +19,9 @@ namespace {
 // Returns null for a link that was refused or has ended.
 Link* server_of(pn_link_t* link) { return static_cast<Link*>(pn_link_get_context(link)); }
 
-bool is_stranded(pn_link_t* link) { return pn_link_is_sender(link) && pn_link_queued(link) > 0; }
+bool is_stranded(pn_link_t* link) {
+  return pn_link_is_sender(link) && (pn_link_queued(link) > 0 || pn_link_current(link) != nullptr);
+}
 
 }  // namespace
 

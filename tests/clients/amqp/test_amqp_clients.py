@@ -178,13 +178,13 @@ class Scenarios:
         self.check_shares(self.receiver(address="fleet/#", shared=True))
 
     def test_accepted(self):
-        """`accepted` counts in the order of arrival; what is unsettled comes again"""
+        """`accepted` counts in any order; what is unsettled comes again"""
         receiver = self.receiver("accepted", "held", "accepted", "released", "held", durable=True)
         for body in "abcd":
             self.publish(body)
             self.assertEqual(receiver.next()["body"], body)
         self.assertEqual(receiver.next()["body"], "d")  # So the broker has seen all outcomes.
-        self.wait_for_in_flight(3)
+        self.wait_for_in_flight(2)
         receiver.kill()
         self.wait_until_absent()
         self.assertEqual(self.receiver(durable=True).column("body", 2), ["b", "d"])

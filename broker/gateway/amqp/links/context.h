@@ -1,6 +1,6 @@
 // The parts of one AMQP connection share a Context.
 //
-// Events of Proton and of the broker only change state. Each call of the host ends with a round of
+// Events of Proton and of the broker only change state. Each turn of the host ends with a round of
 // `advance`, in which the parts act on their state, destroy what has ended and name their
 // deadlines.
 #pragma once

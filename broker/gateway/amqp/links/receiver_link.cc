@@ -5,6 +5,7 @@
 #include <proton/link.h>
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 namespace godwit::amqp {
@@ -76,7 +77,15 @@ void ReceiverLink::serve() {
     answer_attach();
   }
   if (is_attached_ && !context_.is_lost) {
+    if (sending_ != nullptr) {
+      send_parts();
+      context_.engine.flush();
+    }
+    wake_delayed();
     send_waiting();
+    if (sending_ == nullptr) {
+      sections_ = Bytes();
+    }
     fit_member();
     answer_drain();
   }
@@ -137,24 +146,31 @@ void ReceiverLink::forget(const Member& member) {
   }
 }
 
-void ReceiverLink::send_waiting() {
+void ReceiverLink::wake_delayed() {
+  if (!context_.is_due(wake_at_)) {
+    return;
+  }
+  wake_at_ = kNever;
   const auto first_new = waiting_.begin();
   for (auto next = delayed_.begin(); next != delayed_.end();) {
     if (const auto held = next++; context_.is_due(held->delayed_until)) {
       waiting_bytes_ += held->message.memory_bytes();
       waiting_.splice(first_new, delayed_, held);
+    } else {
+      wake_at_ = std::min(wake_at_, held->delayed_until);
     }
   }
+}
+
+void ReceiverLink::send_waiting() {
   // Proton queues transfers while the client's session window is closed.
   if (waiting_.empty() || credit() == 0 || pn_link_queued(link_) > 0) {
     return;
   }
   const std::uint64_t bytes_max = pn_link_remote_max_message_size(link_);
-  Bytes sections;
-  sections.reserve(waiting_.front().message.memory_bytes());
   std::size_t output = context_.engine.output().size();
-  while (!waiting_.empty() && credit() > 0 && output < Limits::kWaitingBytes &&
-         sent_.size() + delayed_.size() < Limits::kUnsettled) {
+  while (sending_ == nullptr && !waiting_.empty() && credit() > 0 &&
+         output < Limits::kWaitingBytes && sent_.size() + delayed_.size() < Limits::kUnsettled) {
     Held& held = waiting_.front();
     waiting_bytes_ -= held.message.memory_bytes();
     sent_.splice(sent_.end(), waiting_, held.place);
@@ -166,18 +182,23 @@ void ReceiverLink::send_waiting() {
       finish(held);
       continue;
     }
-    sections.clear();
+    sections_.clear();
+    sections_.reserve(held.message.memory_bytes());
     write_message(
         held.message, held.delivery_count,
         held.expires == kNever ? std::nullopt : std::optional(held.expires - context_.now),
-        sections);
-    if (bytes_max != 0 && sections.size() > bytes_max) {
-      end_with({Reason::kTooLarge, "a message of " + std::to_string(sections.size()) +
+        sections_);
+    if (bytes_max != 0 && sections_.size() > bytes_max) {
+      end_with({Reason::kTooLarge, "a message of " + std::to_string(sections_.size()) +
                                        " bytes exceeds the receiver's max-message-size"});
       break;
     }
-    output += sections.size();
-    send(held, sections);
+    output += sections_.size();
+    ++last_tag_;
+    pn_delivery(link_, pn_dtag(reinterpret_cast<const char*>(&last_tag_), sizeof(last_tag_)));
+    sending_ = &held;
+    given_bytes_ = 0;
+    send_parts();
     if (pn_link_queued(link_) == kBatchMessages) {
       context_.engine.flush();
     }
@@ -185,18 +206,24 @@ void ReceiverLink::send_waiting() {
   context_.engine.flush();
 }
 
-void ReceiverLink::send(Held& held, ByteView sections) {
-  ++last_tag_;
-  pn_delivery_t* delivery =
-      pn_delivery(link_, pn_dtag(reinterpret_cast<const char*>(&last_tag_), sizeof(last_tag_)));
+// Proton gets the next part only when it has written the last, which takes an open session window.
+void ReceiverLink::send_parts() {
+  pn_delivery_t* delivery = pn_link_current(link_);
+  while (given_bytes_ < sections_.size()) {
+    if (given_bytes_ > 0) {
+      context_.engine.flush();
+    }
+    if (pn_delivery_pending(delivery) > 0) {
+      return;
+    }
+    const std::string_view part = as_text(sections_).substr(given_bytes_, kPartBytes);
+    pn_link_send(link_, part.data(), part.size());
+    given_bytes_ += part.size();
+  }
+  Held& held = *std::exchange(sending_, nullptr);
   const pn_snd_settle_mode_t mode = pn_link_snd_settle_mode(link_);
   const bool is_settled =
       mode == PN_SND_SETTLED || (mode == PN_SND_MIXED && held.member == nullptr);
-  for (; sections.size() > kPartBytes; sections = sections.subspan(kPartBytes)) {
-    pn_link_send(link_, as_text(sections).data(), kPartBytes);
-    context_.engine.flush();
-  }
-  pn_link_send(link_, as_text(sections).data(), sections.size());
   pn_link_advance(link_);
   ++context_.counters[Count::kSent];
   starved_at_ = kNever;
@@ -206,6 +233,7 @@ void ReceiverLink::send(Held& held, ByteView sections) {
     finish(held);
   } else {
     pn_delivery_set_context(delivery, &held);
+    std::ignore = delivery_changed(delivery);  // The outcome may have come before the last part.
   }
 }
 
@@ -251,6 +279,7 @@ void ReceiverLink::finish(Held& held) {
 void ReceiverLink::release(Held& held) {
   ++context_.counters[Count::kReleased];
   held.delayed_until = context_.now + retry_pause(Limits::kRetryFirst, held.delivery_count++);
+  wake_at_ = std::min(wake_at_, held.delayed_until);
   delayed_.splice(delayed_.end(), sent_, held.place);
   if (held.member == nullptr) {
     return;
@@ -262,6 +291,7 @@ void ReceiverLink::release(Held& held) {
     }
     // The message comes again here if the client keeps the member from leaving.
     held.delayed_until = std::max(give_back_at_, context_.now) + Limits::kNoCredit;
+    wake_at_ = std::min(wake_at_, held.delayed_until);
   }
 }
 
@@ -322,7 +352,8 @@ void ReceiverLink::fit_member() {
 void ReceiverLink::answer_drain() {
   const bool has_more = !waiting_.empty() && sent_.size() + delayed_.size() < Limits::kUnsettled;
   if (!pn_link_get_drain(link_) || credit() == 0 || has_more || subscription_.is_on_detour() ||
-      pn_link_queued(link_) > 0 || !subscription_.current().uplink.is_subscribed()) {
+      sending_ != nullptr || pn_link_queued(link_) > 0 ||
+      !subscription_.current().uplink.is_subscribed()) {
     drained_at_ = kNever;
     return;
   }
@@ -334,7 +365,7 @@ void ReceiverLink::answer_drain() {
 }
 
 void ReceiverLink::bound_memory() {
-  const std::size_t bytes = held_bytes_ + subscription_.unread_bytes();
+  const std::size_t bytes = held_bytes_ + sections_.size() + subscription_.unread_bytes();
   const std::size_t before = std::exchange(reported_bytes_, bytes);
   context_.held_bytes += bytes - before;
   const std::size_t unit =

@@ -39,8 +39,9 @@ class ReceiverLink final : public Link {
 
   void take(Member& member, const mqtt::Publish& publish);
   void forget(const Member& member);
+  void wake_delayed();
   void send_waiting();
-  void send(Held& held, ByteView sections);
+  void send_parts();
   void finish(Held& held);
   void release(Held& held);
   void reject(Held& held);
@@ -59,12 +60,16 @@ class ReceiverLink final : public Link {
   std::list<Held> waiting_;
   std::list<Held> sent_;
   std::list<Held> delayed_;
+  Held* sending_ = nullptr;  // Proton has only the first `given_bytes_` of this message's sections.
+  Bytes sections_;
+  std::size_t given_bytes_ = 0;
   std::size_t rejecting_ = 0;  // This many of the sent messages are on their way to rejected_topic.
   std::size_t waiting_bytes_ = 0;
   std::size_t held_bytes_ = 0;      // This counts all three lists.
   std::size_t reported_bytes_ = 0;  // This is the link's part of Context::held_bytes.
   std::uint64_t last_tag_ = 0;
   std::uint32_t give_backs_ = 0;  // An accepted message resets it.
+  Instant wake_at_ = kNever;      // No delayed message is due before this time.
   Instant give_back_at_ = kNever;
   Instant starved_at_ = kNever;
   Instant drained_at_ = kNever;

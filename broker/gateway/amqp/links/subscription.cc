@@ -53,7 +53,7 @@ Subscription::Subscription(Context& context, const LinkRequest& request, std::st
 
 bool Subscription::can_rejoin() const {
   return !is_on_detour() && current().uplink.is_subscribed() &&
-         context_.former_members < context_.settings.links_max;
+         context_.former_members < context_.settings.links_max && context_.is_due(rejoin_at_);
 }
 
 std::string Subscription::passing_id() const {
@@ -90,6 +90,9 @@ void Subscription::add_member(std::size_t window, std::optional<std::uint32_t> e
 }
 
 Verdict Subscription::advance(bool has_credit) {
+  if (survive_failed_join()) {
+    return {};
+  }
   for (const Member& member : members_) {
     if (member.uplink.failure()) {
       return fail(*member.uplink.failure());
@@ -101,8 +104,36 @@ Verdict Subscription::advance(bool has_credit) {
   if (is_on_detour()) {
     return follow_detour(has_credit);
   }
+  drop_former_filters(members_.back().uplink);
   retire_former_members();
   return {};
+}
+
+// Returns true if the newest member has failed to join, but the link still has its place in the
+// group. The end of the link could be that of the group and its messages.
+bool Subscription::survive_failed_join() {
+  const auto newest = std::prev(members_.end());
+  const std::optional<Refusal>& failure = newest->uplink.failure();
+  if (!failure || newest->uplink.is_subscribed()) {
+    return false;
+  }
+  const bool is_away = detour_ == Detour::kReturning;
+  const Instant kept_until = away_since_ + std::chrono::seconds(Limits::kDetourExpirySeconds);
+  const bool has_place = is_away ? !newest->has_asked && context_.now < kept_until
+                                 : newest != members_.begin() && !std::prev(newest)->has_left;
+  if (!has_place || !context_.is_due(rejoin_at_)) {
+    return has_place;
+  }
+  ++context_.counters[failure->reason];
+  remove(newest);
+  rejoin_at_ = context_.now + (is_away ? Limits::kNoCredit : Limits::kRetryLast);
+  if (is_away) {
+    add_member(window_after_detour_, 0);
+  } else {
+    detour_ = Detour::kNone;
+    context_.deadline = context_.now;  // The former member may have failed too.
+  }
+  return true;
 }
 
 // The pauses let the group hear of each step. If one is too short, the messages come here again.
@@ -175,15 +206,17 @@ void Subscription::take(Member& member, const mqtt::Publish& publish) {
       publish.qos != mqtt::Qos::kAtMostOnce) {
     return;  // The session sends it again after the detour.
   }
-  if (identifier_ == 0 || member.uplink.has_new_session() || drop_former_filters(member, publish)) {
+  if (identifier_ == 0 || member.uplink.has_new_session() || note_former_filters(publish)) {
     on_message(member, publish);
+  } else if (publish.qos == mqtt::Qos::kAtMostOnce) {
+    ++context_.counters[Reason::kBadAddress];
   } else {
-    member.uplink.acknowledge(publish.packet_id);
+    unwanted_.push_back(publish.packet_id);
   }
 }
 
 // Returns whether the message also matches the link's own filter.
-bool Subscription::drop_former_filters(Member& member, const mqtt::Publish& publish) {
+bool Subscription::note_former_filters(const mqtt::Publish& publish) {
   const bool is_wanted = mqtt::matches(filter_, publish.topic);
   auto walk = publish.properties.walk();
   for (mqtt::Property one; walk.next(one);) {
@@ -196,12 +229,23 @@ bool Subscription::drop_former_filters(Member& member, const mqtt::Publish& publ
         mqtt::TopicFilter::check(text, context_.settings.codec)) {
       continue;
     }
+    former_filters_.insert(text);
+  }
+  return is_wanted;
+}
+
+// This step follows the SUBACK, so that a refused attach leaves the session as it was.
+void Subscription::drop_former_filters(Uplink& uplink) {
+  for (const std::string& text : std::exchange(former_filters_, {})) {
     const auto former = mqtt::TopicFilter::from_checked(text);
-    if (member.uplink.client().unsubscribe({&former, 1}, context_.now)) {
+    if (uplink.client().unsubscribe({&former, 1}, context_.now)) {
       dropped_filter_ = text;
     }
   }
-  return is_wanted;
+  for (const mqtt::PacketId id : std::exchange(unwanted_, {})) {
+    ++context_.counters[Reason::kBadAddress];
+    uplink.acknowledge(id);
+  }
 }
 
 void Subscription::pause(bool is_paused) {

@@ -16,9 +16,11 @@
 #include <list>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "broker/gateway/amqp/links/uplink.h"
 #include "broker/gateway/amqp/wire/address.h"
@@ -68,11 +70,13 @@ class Subscription {
   [[nodiscard]] std::string passing_id() const;
   // With an expiry, even of 0, the member resumes the kept session.
   void add_member(std::size_t window, std::optional<std::uint32_t> expiry_seconds);
+  bool survive_failed_join();
   Verdict follow_detour(bool has_credit);
   void retire_former_members();
   Verdict subscribe(Member& member);
   void take(Member& member, const mqtt::Publish& publish);
-  bool drop_former_filters(Member& member, const mqtt::Publish& publish);
+  bool note_former_filters(const mqtt::Publish& publish);
+  void drop_former_filters(Uplink& uplink);
   void remove(std::list<Member>::iterator member);
 
   Context& context_;
@@ -81,9 +85,13 @@ class Subscription {
   const bool is_durable_;
   Detour detour_ = Detour::kNone;
   Instant away_since_;
+  Instant rejoin_at_;  // A failed login is not repeated before this time.
   std::size_t window_after_detour_ = 0;
   std::uint32_t identifier_ = 0;
   std::string kept_id_;  // This is the client id of a durable link, or of the last detour.
+  // These wait for the SUBACK. The session's subscriptions and the window bound them.
+  std::set<std::string> former_filters_;
+  std::vector<mqtt::PacketId> unwanted_;
   std::string dropped_filter_;
   std::list<Member> members_;  // The last is the current one.
   std::unique_ptr<Uplink> eraser_;

@@ -1,6 +1,5 @@
 #include "broker/gateway/amqp/links/uplink.h"
 
-#include <algorithm>
 #include <utility>
 
 #include "broker/mqtt/codec/encoder.h"
@@ -93,10 +92,16 @@ void Uplink::flush() {
     client_.tick(context_.now, *this);
     context_.deadline = context_.now;  // The owner has to see what came of it.
   }
-  if (const ByteView output = client_.output(); !output.empty()) {
-    context_.port.write_mqtt(id_, output);
-    client_.sent(output.size(), context_.now);
+  collect_output();
+  if (!output_.empty()) {
+    context_.port.write_mqtt(id_, output_);
+    recycle(output_);
   }
+}
+
+void Uplink::collect_output() {
+  append(output_, client_.output());
+  client_.sent(client_.output().size(), context_.now);
 }
 
 void Uplink::pause(bool is_paused) {
@@ -106,13 +111,9 @@ void Uplink::pause(bool is_paused) {
 }
 
 void Uplink::acknowledge(mqtt::PacketId id) {
-  client_.acknowledge(id, context_.now);
-  if (auto* found = std::ranges::find(arrivals_, id, &Arrival::id); found != arrivals_.end()) {
-    found->is_done = true;
-  }
-  while (!arrivals_.empty() && arrivals_.front().is_done) {
-    arrivals_.pop_front();
-  }
+  --unacknowledged_;
+  mqtt::encode(mqtt::PublishAck{.packet_id = id, .properties = {}}, mqtt::ProtocolVersion::k5_0,
+               output_);
 }
 
 void Uplink::close(bool ends_session) {
@@ -120,22 +121,14 @@ void Uplink::close(bool ends_session) {
     return;
   }
   if (client_.online()) {
-    Bytes last(client_.output().begin(), client_.output().end());
-    // The messages before these will never be acknowledged. Godwit takes PUBACKs in any order, so
-    // what the client has accepted need not come again.
-    for (const Arrival& arrival : arrivals_) {
-      if (arrival.is_done) {
-        mqtt::encode(mqtt::PublishAck{.packet_id = arrival.id, .properties = {}},
-                     mqtt::ProtocolVersion::k5_0, last);
-      }
-    }
+    collect_output();
     Bytes properties;
     if (ends_session) {
       mqtt::PropertiesWriter(properties).number(mqtt::PropertyId::kSessionExpiryInterval, 0);
     }
     mqtt::encode(mqtt::Disconnect{.properties = mqtt::PropertiesView::from_checked(properties)},
-                 mqtt::ProtocolVersion::k5_0, last);
-    context_.port.write_mqtt(id_, last);
+                 mqtt::ProtocolVersion::k5_0, output_);
+    context_.port.write_mqtt(id_, output_);
   }
   client_.disconnect();
   is_open_ = false;
@@ -153,7 +146,12 @@ void Uplink::refused(const client::Refusal& refusal) {
 
 void Uplink::message(const mqtt::Publish& publish) {
   if (publish.qos == mqtt::Qos::kAtLeastOnce) {
-    arrivals_.push_back({publish.packet_id});
+    // The client keeps PUBACKs in order, so one slow message would fill the window. Godwit takes
+    // them in any order. So the client's PUBACK is dropped here, and `acknowledge` writes another.
+    collect_output();
+    client_.acknowledge(publish.packet_id, context_.now);
+    client_.sent(client_.output().size(), context_.now);
+    ++unacknowledged_;
   }
   if (on_message) {
     on_message(publish);

@@ -7,7 +7,6 @@
 #include <string>
 #include <string_view>
 
-#include "base/containers/fifo.h"
 #include "broker/client/client.h"
 #include "broker/gateway/amqp/common/refusal.h"
 #include "broker/gateway/amqp/links/context.h"
@@ -32,6 +31,7 @@ class Uplink final : private client::ClientEvents {
   // Handles the client's deadlines, and writes its output to the port.
   void flush();
   void pause(bool is_paused);
+  // Sends the PUBACK of a QoS 1 message in this round, whatever came before that message.
   void acknowledge(mqtt::PacketId id);
   void close(bool ends_session = false);
 
@@ -39,7 +39,7 @@ class Uplink final : private client::ClientEvents {
   [[nodiscard]] const std::optional<Refusal>& failure() const { return failure_; }
   [[nodiscard]] bool is_subscribed() const { return is_subscribed_; }
   [[nodiscard]] bool has_new_session() const { return has_new_session_; }
-  [[nodiscard]] std::size_t unacknowledged() const { return arrivals_.size(); }
+  [[nodiscard]] std::size_t unacknowledged() const { return unacknowledged_; }
   [[nodiscard]] std::size_t unread_bytes() const { return input_.size(); }
 
   // These handlers must not destroy the uplink.
@@ -47,10 +47,7 @@ class Uplink final : private client::ClientEvents {
   std::function<void(mqtt::PacketId, mqtt::ReasonCode)> on_published;
 
  private:
-  struct Arrival {
-    mqtt::PacketId id;
-    bool is_done = false;
-  };
+  void collect_output();
 
   void connected(const client::Connected& event) override;
   void refused(const client::Refusal& refusal) override;
@@ -65,7 +62,8 @@ class Uplink final : private client::ClientEvents {
   const MqttId id_;
   client::Client client_;
   Bytes input_;
-  Fifo<Arrival> arrivals_;  // These messages have had no PUBACK.
+  Bytes output_;
+  std::size_t unacknowledged_ = 0;  // This many messages have had no PUBACK.
   std::optional<Refusal> failure_;
   bool is_open_ = true;
   bool is_paused_ = false;
