@@ -16,6 +16,8 @@ void Connection::receive(ByteView bytes, Instant now) { translator_->advance(now
 
 bool Connection::wants_input() const { return translator_->wants_input(); }
 
+void Connection::heard(Instant now) { translator_->heard(now); }
+
 void Connection::lost(Instant now) {
   translator_->context().is_lost = true;
   translator_->advance(now);
@@ -54,7 +56,16 @@ Instant Connection::next_deadline() const { return translator_->context().deadli
 
 void Connection::stop(Instant now) {
   translator_->context().now = now;
-  translator_->stop();
+  translator_->stop({Reason::kEndedByBroker, "the node stops"});
+}
+
+std::size_t Connection::memory_bytes() const { return translator_->memory_bytes(); }
+
+void Connection::evict(Instant now) {
+  translator_->context().now = now;
+  translator_->stop(
+      {Reason::kQuotaExceeded,
+       "the connections hold over half of amqp.memory_bytes_max, and this one holds most"});
 }
 
 bool Connection::is_finished() const { return translator_->is_finished(); }

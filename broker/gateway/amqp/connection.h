@@ -41,6 +41,8 @@ class Connection {
   // host has to bound them.
   void receive(ByteView bytes, Instant now);
   [[nodiscard]] bool wants_input() const;
+  // Reports that the host holds back bytes of the client, which is therefore not silent.
+  void heard(Instant now);
   // Reports the end of the socket. The connection still passes on what it has received.
   void lost(Instant now);
 
@@ -56,6 +58,10 @@ class Connection {
   [[nodiscard]] Instant next_deadline() const;
   // Tells the client that the node stops, and finishes at once.
   void stop(Instant now);
+  // Estimates the memory of messages and waiting bytes.
+  [[nodiscard]] std::size_t memory_bytes() const;
+  // Tells the client that memory is short, and finishes at once.
+  void evict(Instant now);
   // Returns true once all MQTT connections are closed and `output` has the last bytes. The host
   // sends those if it can, closes the socket and destroys the connection.
   [[nodiscard]] bool is_finished() const;

@@ -53,6 +53,12 @@ bool Translator::wants_input() const {
          (context_.is_lost || engine_.output().size() < output_max);
 }
 
+std::size_t Translator::memory_bytes() const {
+  // The buffer of an unfinished message doubles as it grows.
+  return context_.held_bytes + 2 * context_.unfinished_bytes + engine_.output().size() +
+         input_.capacity();
+}
+
 void Translator::advance(Instant now, ByteView bytes) {
   if (is_finished()) {
     return;
@@ -62,6 +68,7 @@ void Translator::advance(Instant now, ByteView bytes) {
   if (!bytes.empty() || waits_for_broker()) {
     heard_at_ = now;
   }
+  gate_.advance(now);
   watch_login();
   for (bool goes_on = !is_finished(); goes_on;) {
     read(std::exchange(bytes, {}));
@@ -323,8 +330,8 @@ void Translator::end(std::optional<Refusal> refusal) {
   }
 }
 
-void Translator::stop() {
-  end(Refusal{Reason::kEndedByBroker, "the node stops"});
+void Translator::stop(Refusal why) {
+  end(std::move(why));
   finish();
 }
 

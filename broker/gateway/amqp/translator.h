@@ -22,10 +22,12 @@ class Translator {
 
   // Does a round's work, with these new bytes of the client.
   void advance(Instant now, ByteView bytes = {});
-  void stop();
+  void stop(Refusal why);
+  void heard(Instant now) { heard_at_ = now; }
 
   [[nodiscard]] Context& context() { return context_; }
   [[nodiscard]] bool wants_input() const;
+  [[nodiscard]] std::size_t memory_bytes() const;
   [[nodiscard]] bool is_finished() const { return state_ == State::kFinished; }
 
  private:

@@ -28,6 +28,7 @@ class Channel final : public gateway::LocalConnection {
   void close();
   // Ends the channel at once.
   void end();
+  [[nodiscard]] std::size_t held_bytes() const { return input_.size(); }
 
   void receive(front::Front& front, front::Turn& turn) override;
   void lost() override;

@@ -3,6 +3,13 @@
 #include "broker/gateway/relay/relay.h"
 
 namespace godwit::relay {
+namespace {
+
+// A peer has this window until its login. The credit for it lets a paused socket go on.
+constexpr std::size_t kStrangerWindowBytes = std::size_t{48} << 10U;
+static_assert(kStrangerWindowBytes >= Window::kCreditMin);
+
+}  // namespace
 
 Peer::Peer(Context& context, PeerId id, front::ConnectionIndex socket, std::uint16_t listener)
     : context_(context),
@@ -36,7 +43,9 @@ void Peer::end_wait() {
 
 void Peer::set_reading() {
   if (socket_) {
-    context_.port.set_reading(*socket_, !waits_ && under_way_ < Window::kSocketBytes);
+    const std::size_t window =
+        context_.strangers.contains(id_) ? kStrangerWindowBytes : Window::kSocketBytes;
+    context_.port.set_reading(*socket_, !waits_ && under_way_ < window);
   }
 }
 
@@ -118,6 +127,14 @@ void Peer::give_credit() {
     const std::size_t unsent = context_.port.at(*socket_).write_buffer.size();
     context_.send({Kind::kCredit, id_, kSocket, std::exchange(owed_, unsent) - unsent});
   }
+}
+
+std::size_t Peer::held_bytes() const {
+  std::size_t sum = 0;
+  for (const auto& [id, channel] : channels_) {
+    sum += channel->held_bytes();
+  }
+  return sum;
 }
 
 void Peer::end() {

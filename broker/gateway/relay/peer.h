@@ -36,6 +36,7 @@ class Peer {
   [[nodiscard]] bool is_finished() const { return is_forgotten_ && channels_.empty(); }
   [[nodiscard]] std::optional<front::ConnectionIndex> socket() const { return socket_; }
   [[nodiscard]] std::size_t channel_count() const { return channels_.size(); }
+  [[nodiscard]] std::size_t held_bytes() const;
   [[nodiscard]] const std::string& address() const { return address_; }
   [[nodiscard]] Instant came_at() const { return came_at_; }
   [[nodiscard]] Instant ends_by() const { return ends_by_; }

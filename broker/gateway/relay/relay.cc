@@ -261,8 +261,10 @@ Result<void, Violation> Relay::take_for_peer(const Frame& frame) {
   // A client can drive an honest child to these limits, so only that client is closed.
   if (peer.channel_count() > settings_.channels_max) {
     cut(frame.peer, Cut::kTooManyChannels);
-  } else if (std::cmp_greater(context_.probe.held_bytes.read(), settings_.held_bytes_max)) {
-    cut(frame.peer, Cut::kMemory);
+  }
+  while (std::cmp_greater(context_.probe.held_bytes.read(), settings_.held_bytes_max)) {
+    const auto held = [](const auto& one) { return one.second.held_bytes(); };
+    cut(std::ranges::max_element(peers_, {}, held)->first, Cut::kMemory);
   }
   return taken;
 }

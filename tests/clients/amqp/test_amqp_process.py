@@ -6,7 +6,7 @@ import signal
 import sys
 import unittest
 
-from kit.amqp import LISTENER, AmqpTest, Ended, child_of
+from kit.amqp import LISTENER, AmqpTest, child_of
 from kit.broker import spread_over, table, wait_until
 from kit.http_door import SMALL_STORE
 
@@ -132,17 +132,23 @@ class Trouble(ProcessTest):
             self.served_client(bytes([number]) * (1_000_000 + 50_000 * number)).close()
         self.assertEqual(self.broker.metric(FAILURES), 0, self.broker.log())
 
-    def test_clients_that_fill_its_memory_do_not_harm_the_node(self):
+    def test_clients_that_fill_its_memory_do_not_harm_the_others(self):
         self.start_amqp(table("amqp", memory_bytes_max=32 << 20))
-        if self.broker.sanitized():
-            self.skipTest("a build with sanitizers has no bound")
-        with self.assertRaises(Ended):
-            for _ in range(40):
-                sender = self.amqp().sender("t")
-                sender.link.delivery("never ends")
-                sender.link.stream(bytes(3 << 20))
-                sender.client.sender("u")
-        self.served_client()
+        bystander, hoarders = self.served_client(), []
+        for number in range(12):
+            sender = self.amqp().sender("t")
+            sender.link.delivery("never ends")
+            sender.link.stream(bytes(3_500_000 - 50_000 * number))  # The oldest holds most.
+            sender.client.sender("u")
+            sender.client.sender("v")  # This attach surely follows the bytes.
+            hoarders.append(sender.client)
+        for client in hoarders[:-2]:
+            with client:
+                error = self.end_of(client)
+            self.assertEqual(error.name, "amqp:resource-limit-exceeded")
+            self.assertIn("amqp.memory_bytes_max", error.description)
+        self.assertEqual(bystander.sender("u").send(b"x"), "accepted")
+        self.assertEqual(self.broker.metric(FAILURES), 0, self.broker.log())
 
 
 if __name__ == "__main__":

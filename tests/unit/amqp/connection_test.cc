@@ -110,6 +110,43 @@ TEST_F(AmqpTest, BadFramesEndTheConnectionWithTheirReason) {
   }
 }
 
+TEST_F(AmqpTest, AClientIsHeldToItsOwnChannelMaxAndHandleMax) {
+  const std::string start =
+      std::string(kAmqpHeader) +
+      frame_of(Descriptor::kOpen, string_of("c") + std::string("\x40\x40\x60\0\0", 5)) +
+      frame_of(Descriptor::kBegin, "\x40\x43\x52\xFF\x52\xFF\x43") +
+      attach_frame(0, false, string_of("a")) + frame_of(Descriptor::kDetach, uint_of(0) + kYes) +
+      attach_frame(0, false, string_of("a"));
+  for (const std::string& frame : {begin_frame(1), attach_frame(1, false, string_of("a"))}) {
+    Peer& peer = connect_raw(start);
+    EXPECT_FALSE(peer.server.is_finished());
+    write(peer, frame);
+    EXPECT_NE(peer.heard.find("the client's own"), std::string::npos);
+  }
+  EXPECT_EQ(counters[Reason::kTooManySessions], 1);
+  EXPECT_EQ(counters[Reason::kTooManyLinks], 1);
+}
+
+TEST_F(AmqpTest, WideDispositionsAreDroppedOrBounded) {
+  Peer& peer = connect_raw(opening());
+  for (std::size_t link = 0; link < 16; ++link) {
+    write(peer, attach_frame(link, true, string_of("a")));
+  }
+  const auto survives = [&](const std::string& settled) {
+    for (int count = 0; count < 100; ++count) {
+      write(peer, frame_of(Descriptor::kDisposition,
+                           (kYes + uint_of(0) + uint_of(1U << 30U)).append(settled)));
+    }
+    return !peer.server.is_finished();
+  };
+  EXPECT_TRUE(survives(kNo));
+  EXPECT_TRUE(survives(kYes));
+  wait(seconds(1));
+  EXPECT_TRUE(survives(kYes));
+  EXPECT_FALSE(survives(kYes));
+  EXPECT_EQ(counters[Reason::kQuotaExceeded], 1);
+}
+
 TEST_F(AmqpTest, MessagesThatNeverEndAreBoundedAloneAndTogether) {
   settings.codec.maximum_packet_size = 1'000;
   Peer& peer = connect_raw(opening());

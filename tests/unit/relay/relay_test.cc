@@ -177,8 +177,22 @@ TEST_F(AmqpRelay, output_beyond_the_window_stays_in_the_front) {
   EXPECT_TRUE(hears(Kind::kData, kOne, 100'000));
 }
 
+TEST_F(AmqpRelay, a_stranger_has_a_small_window) {
+  LoopClient client = enter();
+  for (int count = 0; count < 16; ++count) {
+    client.peer().send_some(ByteView(block).first(8'192));
+    settle();
+  }
+  const std::size_t before = got(Kind::kData, kSocket);
+  ASSERT_LT(before, block.size());
+  log_in(kOne);
+  say({Kind::kCredit, id, kSocket, Window::kCreditMin});
+  EXPECT_TRUE(hears(Kind::kData, kSocket, before + 1));
+}
+
 TEST_F(AmqpRelay, a_socket_is_not_read_beyond_its_window) {
   LoopClient client = enter();
+  log_in(kOne);
   ASSERT_TRUE(until([&] {
     client.peer().send_some(block);
     return got(Kind::kData, kSocket) >= Window::kSocketBytes;
@@ -250,6 +264,18 @@ TEST_F(AmqpRelay, too_many_channels_or_bytes_end_only_their_peer) {
   write(kOne, publish_bytes("t", std::string(600'000, 'x')));
   EXPECT_TRUE(reaches(kCut, 1, "memory"));
   EXPECT_EQ(kills, 0);
+}
+
+TEST_F(AmqpRelay, the_peer_that_holds_most_is_cut_for_memory) {
+  const Bytes packet = publish_bytes("t", std::string(600'000, 'x'));
+  const LoopClient large = enter();
+  log_in(kOne);
+  write(kOne, ByteView(packet).first(490'000));
+  const LoopClient small = enter();
+  log_in(kOne);
+  write(kOne, ByteView(packet).first(20'000));
+  EXPECT_TRUE(reaches(kCut, 1, "memory"));
+  EXPECT_EQ(loop.metric("godwit_amqp_held_bytes"), 20'000);
 }
 
 TEST_F(AmqpRelay, strangers_do_not_keep_their_places) {

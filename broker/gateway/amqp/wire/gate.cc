@@ -1,5 +1,6 @@
 #include "broker/gateway/amqp/wire/gate.h"
 
+#include <algorithm>
 #include <string>
 
 #include "base/encoding/big_endian.h"
@@ -10,6 +11,8 @@ namespace {
 
 // A longer outcome has a text or a map.
 constexpr std::size_t kPlainOutcomeBytes = 8;
+// Wide dispositions may make Proton visit this many deliveries of a connection.
+constexpr std::size_t kVisitsPerSecond = 1'000'000;
 
 // A shape has a letter for each field. A capital means that the field must not be null.
 std::string_view shape_of(Descriptor kind) {
@@ -109,7 +112,20 @@ auto refuse_frame_size(std::size_t bytes_max) {
                 "the frame is larger than " + std::to_string(bytes_max) + " bytes");
 }
 
+// A disposition matters if it settles, or has a receiver's outcome.
+bool is_decisive(const Fields& fields) {
+  return fields[3].is_true() || (fields[0].is_true() && !fields[4].is_null() &&
+                                 fields[4].descriptor >= Descriptor::kAccepted);
+}
+
 }  // namespace
+
+void Gate::advance(Instant now) {
+  if (now >= renews_at_) {
+    renews_at_ = now + std::chrono::seconds(1);
+    visits_ = 0;
+  }
+}
 
 Result<Frame, Refusal> Gate::next(ByteView input) {
   if (input.size() < kFrameHeadBytes) {
@@ -172,7 +188,9 @@ Verdict Gate::check_body(ByteView body, std::uint16_t channel, Frame& frame) {
   if (kind == Descriptor::kAttach && frame.size > Limits::kKeptFrameBytes) {
     return refuse_frame_size(Limits::kKeptFrameBytes);
   }
-  if (kind == Descriptor::kDisposition && fields[4].bytes.size() > kPlainOutcomeBytes) {
+  if (kind == Descriptor::kDisposition && !is_decisive(fields)) {
+    frame.bytes = {};
+  } else if (kind == Descriptor::kDisposition && fields[4].bytes.size() > kPlainOutcomeBytes) {
     frame.bytes = shorten_disposition(channel, fields);
   }
   if (kind == Descriptor::kFlow && fields[6].number() > INT32_MAX) {
@@ -182,14 +200,15 @@ Verdict Gate::check_body(ByteView body, std::uint16_t channel, Frame& frame) {
         std::byte{0x7F};
     frame.bytes = rewritten_;
   }
-  return phase_ == Phase::kAny ? follow(kind, channel, fields) : check_phase(kind);
+  return phase_ == Phase::kAny ? follow(kind, channel, fields) : check_phase(kind, fields);
 }
 
-Verdict Gate::check_phase(Descriptor kind) {
+Verdict Gate::check_phase(Descriptor kind, const Fields& fields) {
   if (phase_ == Phase::kSaslInit && kind == Descriptor::kSaslInit) {
     phase_ = Phase::kSaslResponse;
   } else if (phase_ == Phase::kOpen && kind == Descriptor::kOpen) {
     phase_ = Phase::kAny;
+    channel_max_ = fields[3].is_null() ? UINT16_MAX : fields[3].number();
   } else if (phase_ != Phase::kSaslResponse || kind != Descriptor::kSaslResponse) {
     return refuse(Reason::kProtocolError, "the login and `open` must come first");
   }
@@ -204,7 +223,12 @@ Verdict Gate::follow(Descriptor kind, std::uint16_t channel, const Fields& field
     if (channel >= Limits::kSessions) {
       return refuse(Reason::kTooManySessions, "the channel is above channel-max");
     }
-    if (!fields[0].is_null() || !channels_.insert(channel).second) {
+    // Proton would find no channel for its answer, and raise no error.
+    if (channels_.size() > channel_max_) {
+      return refuse(Reason::kTooManySessions, "the sessions exceed the client's own channel-max");
+    }
+    const Session session{.handle_max = fields[4].is_null() ? UINT32_MAX : fields[4].number()};
+    if (!fields[0].is_null() || !channels_.emplace(channel, session).second) {
       return refuse(Reason::kProtocolError, "`begin` needs a free channel and no remote-channel");
     }
   }
@@ -216,8 +240,10 @@ Verdict Gate::follow(Descriptor kind, std::uint16_t channel, const Fields& field
       return follow_attach(channel, fields);
     case Descriptor::kTransfer:
       return follow_transfer(channel, fields);
+    case Descriptor::kDisposition:
+      return follow_disposition(fields);
     case Descriptor::kDetach:
-      handles_.erase({channel, fields[0].number()});
+      channels_.at(channel).links -= handles_.erase({channel, fields[0].number()});
       return {};
     case Descriptor::kEnd:
       channels_.erase(channel);
@@ -232,6 +258,10 @@ Verdict Gate::follow_attach(std::uint16_t channel, const Fields& fields) {
   if (handles_.size() >= handles_max_) {
     return refuse(Reason::kTooManyLinks, "the client goes on attaching beyond amqp.links_max");
   }
+  Session& session = channels_.at(channel);
+  if (session.links > session.handle_max) {
+    return refuse(Reason::kTooManyLinks, "the links exceed the client's own handle-max");
+  }
   // Proton marks a link as detached by a negative handle.
   const std::uint64_t handle = fields[1].number();
   if (handle > INT32_MAX ||
@@ -239,6 +269,8 @@ Verdict Gate::follow_attach(std::uint16_t channel, const Fields& fields) {
            .second) {
     return refuse(Reason::kProtocolError, "the handle is in use, or above 2147483647");
   }
+  ++session.links;
+  handles_peak_ = std::max(handles_peak_, handles_.size());
   if (fields[3].number() > 2 || fields[4].number() > 1) {
     return refuse(Reason::kBadEncoding, "the settle mode is unknown");
   }
@@ -258,6 +290,22 @@ Verdict Gate::follow_transfer(std::uint16_t channel, const Fields& fields) {
     return refuse(Reason::kNotSupported, "only message-format 0 is supported, so no batches");
   }
   found->second.is_in_message = fields[5].is_true() && !fields[9].is_true();
+  return {};
+}
+
+// Proton walks the range or its table of deliveries, which never shrinks, even if nothing matches.
+Verdict Gate::follow_disposition(const Fields& fields) {
+  if (fields[2].is_null() || !is_decisive(fields)) {
+    return {};
+  }
+  const std::size_t width = static_cast<std::uint32_t>(fields[2].number() - fields[1].number());
+  const std::size_t visits = std::min(width, handles_peak_ * Limits::kUnsettled);
+  visits_ += visits > Limits::kUnsettled ? visits : 0;
+  if (visits_ > kVisitsPerSecond) {
+    return refuse(Reason::kQuotaExceeded, "the dispositions span more than " +
+                                              std::to_string(kVisitsPerSecond) +
+                                              " deliveries a second");
+  }
   return {};
 }
 

@@ -8,11 +8,11 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
-#include <set>
 #include <string_view>
 #include <utility>
 
 #include "base/bytes.h"
+#include "base/time.h"
 #include "broker/gateway/amqp/common/refusal.h"
 #include "broker/gateway/amqp/wire/value.h"
 
@@ -36,6 +36,8 @@ class Gate {
   explicit Gate(std::size_t handles_max) : handles_max_(handles_max) {}
 
   [[nodiscard]] Result<Frame, Refusal> next(ByteView input);
+  // Renews the budget of wide dispositions once a second.
+  void advance(Instant now);
   void end_sasl() { phase_ = Phase::kSecondHeader; }
   [[nodiscard]] Phase phase() const { return phase_; }
   [[nodiscard]] bool is_in_sasl() const {
@@ -48,18 +50,28 @@ class Gate {
     bool is_in_message = false;
   };
 
+  struct Session {
+    std::uint64_t handle_max = 0;  // The client has announced it.
+    std::size_t links = 0;
+  };
+
   Result<Frame, Refusal> next_header(ByteView input);
   Verdict check_body(ByteView body, std::uint16_t channel, Frame& frame);
-  Verdict check_phase(Descriptor kind);
+  Verdict check_phase(Descriptor kind, const Fields& fields);
   Verdict follow(Descriptor kind, std::uint16_t channel, const Fields& fields);
   Verdict follow_attach(std::uint16_t channel, const Fields& fields);
   Verdict follow_transfer(std::uint16_t channel, const Fields& fields);
+  Verdict follow_disposition(const Fields& fields);
   ByteView shorten_disposition(std::uint16_t channel, const Fields& fields);
 
   const std::size_t handles_max_;
   Phase phase_ = Phase::kHeader;
-  std::set<std::uint16_t> channels_;
+  std::uint64_t channel_max_ = 0;  // The client has announced it.
+  std::map<std::uint16_t, Session> channels_;
   std::map<std::pair<std::uint16_t, std::uint64_t>, Handle> handles_;
+  std::size_t handles_peak_ = 0;
+  std::size_t visits_ = 0;  // Wide dispositions have cost this much since the last renewal.
+  Instant renews_at_ = {};
   Bytes rewritten_;
 };
 

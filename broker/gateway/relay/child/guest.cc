@@ -117,6 +117,8 @@ void Guest::advance() {
   // Input comes before the deadline, which may be that of an idle client.
   if (can_take_input()) {
     take_input();
+  } else if (!input_.empty() && unsent_bytes_ >= amqp::Limits::kWaitingBytes) {
+    connection_->heard(shared_.now);
   }
   if (shared_.now >= connection_->next_deadline()) {
     connection_->tick(shared_.now);
@@ -132,6 +134,13 @@ void Guest::advance() {
     }
     take_input();
   }
+}
+
+void Guest::evict() {
+  if (connection_) {
+    connection_->evict(shared_.now);
+  }
+  advance();
 }
 
 void Guest::flush_socket() {

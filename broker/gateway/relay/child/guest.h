@@ -25,6 +25,11 @@ class Guest final : private amqp::Port {
   void take(const relay::Frame& frame);
   // Handles the deadline, and moves all bytes that the windows allow.
   void advance();
+  // Sends the last bytes that the windows allow. The host must then forget the guest.
+  void evict();
+  [[nodiscard]] std::size_t memory_bytes() const {
+    return input_.size() + unsent_bytes_ + (connection_ ? connection_->memory_bytes() : 0);
+  }
   [[nodiscard]] Instant next_deadline() const {
     return connection_ ? connection_->next_deadline() : kNever;
   }

@@ -67,6 +67,9 @@ ByteView Host::turn(ByteView input, Instant now) {
     }
   }
   due_.clear();
+  while (memory_bytes_ > budget_bytes_) {
+    evict_largest();
+  }
   report_counts();
   return shared_.output;
 }
@@ -100,6 +103,8 @@ Guest& Host::wake(PeerId id, Entry& entry) {
 void Host::advance(PeerId id, Entry& entry) {
   entry.is_due = false;
   entry.guest.advance();
+  memory_bytes_ -= std::exchange(entry.memory_bytes, entry.guest.memory_bytes());
+  memory_bytes_ += entry.memory_bytes;
   if (entry.guest.is_finished()) {
     encode(Frame{Kind::kForget, id}, shared_.output);
     remove(id);
@@ -109,9 +114,18 @@ void Host::advance(PeerId id, Entry& entry) {
   }
 }
 
+void Host::evict_largest() {
+  auto& [id, entry] = *std::ranges::max_element(
+      guests_, {}, [](const auto& one) { return one.second.memory_bytes; });
+  entry.guest.evict();
+  encode(Frame{Kind::kForget, id}, shared_.output);
+  remove(id);
+}
+
 void Host::remove(PeerId id) {
   if (const auto removed = guests_.extract(id)) {
     timers_.erase({removed.mapped().armed, id});
+    memory_bytes_ -= removed.mapped().memory_bytes;
   }
 }
 

@@ -18,7 +18,8 @@ namespace godwit::child {
 
 class Host {
  public:
-  Host(amqp::Settings settings, Random& random) : shared_{std::move(settings)}, random_(random) {}
+  Host(amqp::Settings settings, std::size_t memory_bytes_max, Random& random)
+      : shared_{std::move(settings)}, budget_bytes_(memory_bytes_max / 2), random_(random) {}
 
   // Takes bytes of the node, if any, and handles deadlines. The caller must send all of the result
   // before the next turn.
@@ -33,16 +34,21 @@ class Host {
         : guest(shared, id, std::move(origin)) {}
     Guest guest;
     Instant armed = kNever;  // The timer may be earlier than the guest's deadline.
+    std::size_t memory_bytes = 0;
     bool is_due = false;
   };
 
   void take(const relay::Frame& frame);
   Guest& wake(relay::PeerId id, Entry& entry);
   void advance(relay::PeerId id, Entry& entry);
+  void evict_largest();
   void remove(relay::PeerId id);
   void report_counts();
 
   Guest::Shared shared_;
+  // The guests may hold this much. The rest is for Proton, passing copies and the allocator.
+  const std::size_t budget_bytes_;
+  std::size_t memory_bytes_ = 0;  // This is the sum over all entries.
   Random& random_;
   relay::FrameReader reader_;
   std::unordered_map<relay::PeerId, Entry> guests_;
