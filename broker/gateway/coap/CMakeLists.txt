@@ -6,7 +6,8 @@ add_room(coap
   HEADERS clients/device_client.h clients/observer.h clients/publisher.h clients/reader.h
           clients/session_remover.h codec/block.h codec/content_format.h codec/message.h
           codec/problem.h codec/request.h codec/response.h common/context.h common/probe.h
-          common/recent_requests.h common/settings.h device/device.h device/exchange.h
-          device/observation.h device/outbox.h device/transfers.h routes.h server.h
+          common/recent_requests.h common/settings.h device/address_proof.h device/device.h
+          device/exchange.h device/observation.h device/outbox.h device/transfers.h routes.h
+          server.h
   MAY_USE base mqtt front client gateway
   PACKAGES fmt::fmt)

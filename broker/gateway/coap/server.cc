@@ -42,7 +42,8 @@ class Server final : public gateway::DatagramGateway {
            sender.device->awaits_fetch(resource_of(*context_, request));
   }
   void take_request(Sender& sender, const Message& message, ByteView datagram);
-  [[nodiscard]] Instant proof_of(const Sender& sender, std::optional<std::uint32_t> echo) const;
+  [[nodiscard]] AddressProof proof_of(const Sender& sender,
+                                      std::optional<std::uint32_t> echo) const;
   [[nodiscard]] bool answers_repetition(const Sender& sender, const Exchange& exchange,
                                         const Request& request);
   [[nodiscard]] std::optional<Problem> lack_of_room(const Sender& sender,
@@ -91,11 +92,11 @@ void Server::take_request(Sender& sender, const Message& message, ByteView datag
   auto request = parse_request(message, context.front.settings().limits.codec);
   // Such a request may have the stale Echo of its registration.
   const bool counts_echo = request && !fetches_notification(sender, *request);
-  const Instant proof = proof_of(sender, counts_echo ? request->echo : std::nullopt);
+  const AddressProof proof = proof_of(sender, counts_echo ? request->echo : std::nullopt);
   if (sender.device != nullptr) {
-    sender.device->set_proof(proof);
+    sender.device->proof() = proof;
   }
-  const Addressee to{sender.peer, context.now() < proof};
+  const Addressee to{sender.peer, proof.holds(context.now())};
   if (!request) {
     const Response refusal = context.refusal(request.error());
     if (request.error().kind == Problem::kBadOption && !exchange.is_confirmable()) {
@@ -122,7 +123,7 @@ void Server::take_request(Sender& sender, const Message& message, ByteView datag
   if (sender.device == nullptr) {
     sender.device =
         std::make_shared<Device>(context, sender.peer, context.network->facts_of(sender.peer));
-    sender.device->set_proof(proof);
+    sender.device->proof() = proof;
     devices_.emplace(sender.key, sender.device);
     context.probe.devices.add(1);
   }
@@ -131,24 +132,23 @@ void Server::take_request(Sender& sender, const Message& message, ByteView datag
   route(context_, {std::move(sender.device), exchange.hash}, *request, message.head.type);
 }
 
-// Returns the time until which the sender's address is proven.
-Instant Server::proof_of(const Sender& sender, std::optional<std::uint32_t> echo) const {
+AddressProof Server::proof_of(const Sender& sender, std::optional<std::uint32_t> echo) const {
   const auto& trusting = context_->settings.trusting_listeners;
-  Instant known = Instant::min();
+  AddressProof proof;
   if (sender.device != nullptr) {
-    known = sender.device->proven_until();
+    proof = sender.device->proof();
   } else if (sender.peer.association != 0 ||
              (!trusting.empty() &&
               std::ranges::count(trusting, context_->network->facts_of(sender.peer).listener) >
                   0)) {
-    known = kNever;
+    proof = AddressProof::permanent();
   }
-  if (known == kNever || !echo) {
-    return known;
+  if (echo && is_valid_echo(*context_, sender.peer, *echo)) {
+    proof.renew(context_->now());
+  } else if (echo) {
+    proof.revoke();  // So somebody who guesses blindly loses a hit with the next guess.
   }
-  // A wrong value ends a proof, so somebody who guesses blindly loses a hit with the next guess.
-  return is_valid_echo(*context_, sender.peer, *echo) ? context_->now() + Limits::kProof
-                                                      : Instant::min();
+  return proof;
 }
 
 // Reads and refused requests are not remembered, because they may be carried out again.

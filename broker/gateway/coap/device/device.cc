@@ -90,7 +90,7 @@ void Device::dismiss(std::uint64_t request) {
 
 bool Device::reply(const Exchange& exchange, const Response& response) {
   if (!exchange.is_acknowledged) {
-    return respond(context_, {peer_, is_proven()}, exchange, response);
+    return respond(context_, {peer_, proof_.holds(context_.now())}, exchange, response);
   }
   if (exchange.wants(response)) {
     send(exchange.head.token, response);
@@ -143,7 +143,7 @@ void Device::settle(const Head& head) {
   }
   heard_ = context_.now();
   if (head.type == Type::kAcknowledgement) {
-    set_proof(heard_ + Limits::kProof);
+    proof_.renew(heard_);
   }
   if (Observation* observation = answered->observation) {
     if (head.type == Type::kReset) {
@@ -165,7 +165,8 @@ bool Device::advance() {
   }
   if (observations_.empty()) {
     // A new device would forget the proof, and which message ids the peer has seen.
-    const Instant until = heard_ + (has_logged_in_ && is_proven() ? Limits::kLifetime : Duration());
+    const bool stays = has_logged_in_ && proof_.holds(context_.now());
+    const Instant until = heard_ + (stays ? Limits::kLifetime : Duration());
     if (context_.now() >= until) {
       return transfers_ != nullptr;
     }
@@ -188,7 +189,7 @@ void Device::advance_requests() {
   for (Exchange& exchange : open_) {
     const bool is_late = now >= exchange.received + Limits::kPiggyback;
     // A separate response is repeated, so it would multiply a forged request.
-    if (is_late && exchange.is_confirmable() && is_proven() &&
+    if (is_late && exchange.is_confirmable() && proof_.holds(now) &&
         !std::exchange(exchange.is_acknowledged, true)) {
       send_empty(context_, peer_, Type::kAcknowledgement, exchange.head.id);
     }

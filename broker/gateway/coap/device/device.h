@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/containers/fifo.h"
+#include "broker/gateway/coap/device/address_proof.h"
 #include "broker/gateway/coap/device/exchange.h"
 #include "broker/gateway/coap/device/outbox.h"
 #include "broker/gateway/coap/device/transfers.h"
@@ -37,10 +38,7 @@ class Device {
   [[nodiscard]] const gateway::DatagramPeer& peer() const { return peer_; }
   // Endpoints with the same key share a publisher. They have the same client id, host and listener.
   [[nodiscard]] std::uint64_t publisher_key(std::string_view client_name) const;
-  [[nodiscard]] bool is_proven() const { return context_.now() < proven_until_; }
-  [[nodiscard]] Instant proven_until() const { return proven_until_; }
-  // A proof until kNever cannot be changed.
-  void set_proof(Instant until) { proven_until_ = proven_until_ == kNever ? kNever : until; }
+  [[nodiscard]] AddressProof& proof() { return proof_; }
 
   // Only a device that has logged in keeps its place between requests.
   void note_login() { has_logged_in_ = true; }
@@ -88,7 +86,6 @@ class Device {
   [[nodiscard]] std::optional<Exchange> take(std::uint64_t request);
   bool reply(const Exchange& exchange, const Response& response);
   void send(const Token& token, const Response& response, Observation* observation = nullptr);
-  [[nodiscard]] Response first_response(const Content& content) const;
   void keep_download(const Content& content, const Response& first);
   void advance_requests();
   void advance_transfers();
@@ -101,7 +98,7 @@ class Device {
   Context& context_;
   const gateway::DatagramPeer peer_;
   const std::uint64_t login_;  // This is a hash of user, host and listener.
-  Instant proven_until_ = Instant::min();
+  AddressProof proof_;
   Instant heard_;
   Deadlines::iterator deadline_;
   Fifo<Exchange> open_;

@@ -11,18 +11,9 @@ bool has_block(const mqtt::MessageRef& message, Block block) {
   return block.number == 0 || (message && block.offset() < message->payload().size());
 }
 
-}  // namespace
-
-Transfers& Device::transfers() {
-  if (transfers_ == nullptr) {
-    transfers_ = std::make_unique<Transfers>(context_);
-  }
-  return *transfers_;
-}
-
-Response Device::first_response(const Content& content) const {
+Response first_response(const Content& content, Instant now) {
   Response response =
-      content.message ? response_of(*content.message, content.block, context_.now()) : Response();
+      content.message ? response_of(*content.message, content.block, now) : Response();
   response.observe = content.observe;
   if (response.block2) {
     // All nodes give a payload the same ETag. The option may not be empty.
@@ -30,6 +21,15 @@ Response Device::first_response(const Content& content) const {
         std::max(1U, static_cast<std::uint32_t>(siphash({}, content.message->payload())));
   }
   return response;
+}
+
+}  // namespace
+
+Transfers& Device::transfers() {
+  if (transfers_ == nullptr) {
+    transfers_ = std::make_unique<Transfers>(context_);
+  }
+  return *transfers_;
 }
 
 void Device::keep_download(const Content& content, const Response& first) {
@@ -46,7 +46,7 @@ bool Device::answer(std::uint64_t request, const Content& content) {
     refuse(request, {Problem::kBadRequest, "The message ends before this block."});
     return false;
   }
-  const Response response = first_response(content);
+  const Response response = first_response(content, context_.now());
   const auto exchange = take(request);
   if (!exchange || !reply(*exchange, response)) {
     return false;
@@ -56,7 +56,7 @@ bool Device::answer(std::uint64_t request, const Content& content) {
 }
 
 void Device::notify(const Content& content) {
-  const Response response = first_response(content);
+  const Response response = first_response(content, context_.now());
   keep_download(content, response);
   send(content.observation->token, response, content.observation);
 }
@@ -92,7 +92,7 @@ bool Device::answer_from_download(std::uint64_t request, Resource resource, cons
   if (goes_on) {
     // The device has asked for this notification from a proven address.
     if (download->observation != nullptr) {
-      set_proof(context_.now() + Limits::kProof);
+      proof_.renew(context_.now());
     }
     download->served_bytes = end;
     // A repeat of the last request reads the message anew.
@@ -109,7 +109,6 @@ bool Device::answer_from_download(std::uint64_t request, Resource resource, cons
   if (exchange.is_confirmable()) {
     send_empty(context_, peer_, Type::kAcknowledgement, exchange.head.id);
   }
-
   outbox_.withdraw(context_, *download->observation);  // The first block has arrived.
   send(exchange.head.token, response, std::exchange(download->observation, nullptr));
   return true;
