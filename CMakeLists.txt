@@ -15,6 +15,10 @@ endif()
 
 option(GODWIT_TESTS "Configure Godwit's own tests, simulators and benchmarks" OFF)
 option(GODWIT_INSTALL "Let `cmake --install` install Godwit" ${PROJECT_IS_TOP_LEVEL})
+option(GODWIT_WEBHOOK "Build the webhook connector" ON)
+option(GODWIT_POSTGRESQL "Build the PostgreSQL connector, with libpq" ON)
+option(GODWIT_KAFKA "Build the Kafka connector, with librdkafka" ON)
+option(GODWIT_RABBITMQ "Build the RabbitMQ connector, with librabbitmq" ON)
 
 include(cmake/compiler.cmake)
 include(cmake/packages.cmake)
@@ -49,6 +53,13 @@ foreach(
   broker/gateway/relay
   broker/gateway/relay/child
   broker/net
+  broker/connector
+  broker/connector/kinds/mqtt
+  broker/connector/kinds/webhook
+  broker/connector/kinds/postgresql
+  broker/connector/kinds/kafka
+  broker/connector/kinds/rabbitmq
+  broker/connector/runner
   broker/admin
   broker/session/tracing/otlp
   cluster/raft

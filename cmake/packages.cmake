@@ -4,6 +4,7 @@
 #   PkgConfig::argon2  prometheus-cpp::core  CLI11::CLI11  tomlplusplus::tomlplusplus
 #   nlohmann_json::nlohmann_json  protobuf::libprotobuf-lite  benchmark::benchmark
 #   RocksDB::rocksdb-shared  PkgConfig::jemalloc  gRPC::grpc++  CURL::libcurl  PkgConfig::seccomp
+#   PkgConfig::pq  PkgConfig::rdkafka  PkgConfig::rabbitmq
 #
 # The Debian packages that bring them are listed in deploy/packages.txt.
 
@@ -28,6 +29,15 @@ endif()
 pkg_check_modules(argon2 REQUIRED IMPORTED_TARGET libargon2)
 pkg_check_modules(seccomp REQUIRED IMPORTED_TARGET libseccomp>=2.5)
 pkg_check_modules(jemalloc REQUIRED IMPORTED_TARGET jemalloc)
+if(GODWIT_POSTGRESQL)
+  pkg_check_modules(pq REQUIRED IMPORTED_TARGET libpq>=14)
+endif()
+if(GODWIT_KAFKA)
+  pkg_check_modules(rdkafka REQUIRED IMPORTED_TARGET rdkafka>=2.0)
+endif()
+if(GODWIT_RABBITMQ)
+  pkg_check_modules(rabbitmq REQUIRED IMPORTED_TARGET librabbitmq>=0.11)
+endif()
 
 # Debian has neither a package file nor an unversioned name for Proton's core library. The name pins
 # the ABI, which matters because proton/sasl_plugin.h calls itself internal.

@@ -1,0 +1,58 @@
+// The administration sees and steers the connectors of its node through this port. Thread: any.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+
+namespace godwit::connector {
+
+// The cluster stores this about a connector.
+struct Record {
+  std::string name;
+  std::string definition;  // This JSON object has the options. Empty: the file defines it.
+  bool is_paused = false;
+  friend bool operator==(const Record&, const Record&) = default;
+};
+
+struct Status {
+  std::string name;
+  std::string kind;
+  std::string source;      // It is "file" or "api", or empty if only a session is left.
+  std::string definition;  // This JSON object has the options that differ from their defaults.
+  bool is_owner = false;   // Only the owner fills in the rest.
+  // It is starting, running, retrying, blocked (a person has to act), paused or undefined.
+  std::string state;
+  bool is_subscribed = false;  // The session has the filters and limits of `definition`.
+  std::string last_error;
+  std::uint64_t last_error_milliseconds = 0;  // It counts from 1970.
+
+  // taken = delivered + waiting + dead + missing, over the life of the queue.
+  std::uint64_t taken = 0;
+  std::uint64_t delivered = 0;
+  std::uint64_t waiting = 0;
+  std::uint64_t dead = 0;
+  std::uint64_t missing = 0;
+  std::uint64_t waiting_bytes = 0;
+  std::uint64_t oldest_age_seconds = 0;
+  std::uint64_t received = 0;  // These have come in since this node became the owner.
+};
+
+class Control {
+ public:
+  virtual ~Control() = default;
+
+  // Lists the connectors that this node knows, by name. The figures are at most a second old.
+  [[nodiscard]] virtual std::vector<Status> statuses() const = 0;
+  // Checks a definition of the API, also against the allowed files and hosts. Returns the text to
+  // store, which Status::definition will show.
+  [[nodiscard]] virtual Result<std::string, Problems> check(std::string_view name,
+                                                            std::string_view definition) const = 0;
+  // Tries the target from this node. It blocks for about 10 seconds at most.
+  [[nodiscard]] virtual Result<void> test(std::string_view name) = 0;
+};
+
+}  // namespace godwit::connector

@@ -1,0 +1,33 @@
+// Defines the messages that cross a connector. They stay on the connector's thread.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "broker/mqtt/codec/packet.h"
+
+namespace godwit::connector {
+
+// This message is on its way from the connector's queue to the target.
+struct Outgoing {
+  // The topic has `remote_prefix` in place of `local_prefix`. RETAIN is as it was published.
+  mqtt::Publish publish;
+  // The id is the same in every attempt and on every node, and no other message has it.
+  std::string_view id;
+  // This place in the queue rises within Port::life. QoS 0 is not queued, and has 0.
+  std::uint64_t sequence = 0;
+  std::uint64_t time_milliseconds = 0;  // The broker took the message then, counted from 1970.
+  std::uint64_t ticket = 0;             // By this number the port finds the message.
+};
+
+// This message comes from the target. The fields are views.
+struct Incoming {
+  std::string_view topic;  // It may be any bytes; the port checks it and changes the prefix.
+  ByteView payload;
+  mqtt::PropertiesView properties = {};  // Their texts are valid in MQTT.
+  std::optional<std::uint32_t> expiry_seconds = {};
+  bool retain = false;
+};
+
+}  // namespace godwit::connector
