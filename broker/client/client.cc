@@ -190,8 +190,9 @@ Result<mqtt::PacketId, RequestError> Client::publish(const OutgoingMessage& mess
   }
   packet.packet_id = next_message_id();
   send(packet, now);
+  const bool may_resend = is_resumable_ && settings_ != nullptr;
   window_.add(packet.packet_id, message.qos,
-              is_resumable_ ? ByteView(output_).last(size) : ByteView{});
+              may_resend ? ByteView(output_).last(size) : ByteView{});
   return packet.packet_id;
 }
 
@@ -303,7 +304,7 @@ Result<mqtt::PacketId, RequestError> Client::unsubscribe(std::span<const mqtt::T
                       now);
 }
 
-void Client::acknowledge(mqtt::PacketId id, Instant now) {
+void Client::acknowledge(mqtt::PacketId id, Instant now, mqtt::ReasonCode reason) {
   auto* found = std::ranges::find_if(unacknowledged_, [id](const Unacknowledged& one) {
     return one.packet_id == id && !one.is_done;
   });
@@ -311,8 +312,10 @@ void Client::acknowledge(mqtt::PacketId id, Instant now) {
     return;
   }
   found->is_done = true;
+  found->reason = reason;
   while (!unacknowledged_.empty() && unacknowledged_.front().is_done) {
-    send(mqtt::PublishAck{.packet_id = unacknowledged_.pop_front().packet_id}, now);
+    const Unacknowledged first = unacknowledged_.pop_front();
+    send(mqtt::PublishAck{.packet_id = first.packet_id, .reason_code = first.reason}, now);
   }
 }
 

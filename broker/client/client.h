@@ -93,8 +93,10 @@ class Client {
   [[nodiscard]] Result<mqtt::PacketId, RequestError> unsubscribe(
       std::span<const mqtt::TopicFilter> filters, Instant now);
   // Acknowledges a QoS 1 message of this connection, if the client acknowledges late. Its PUBACK
-  // waits for those of all earlier messages (MQTT-4.6.0-2). An unknown id is ignored.
-  void acknowledge(mqtt::PacketId id, Instant now);
+  // waits for those of all earlier messages (MQTT-4.6.0-2). An unknown id is ignored. `reason` must
+  // be a code of PUBACK, and only 5.0 carries it.
+  void acknowledge(mqtt::PacketId id, Instant now,
+                   mqtt::ReasonCode reason = mqtt::ReasonCode::kSuccess);
   // Ends the connection with DISCONNECT. In 5.0, kDisconnectWithWill makes the server publish the
   // will anyway.
   void disconnect(mqtt::ReasonCode reason = mqtt::ReasonCode::kSuccess);
@@ -129,6 +131,7 @@ class Client {
   struct Unacknowledged {
     mqtt::PacketId packet_id;
     bool is_done = false;
+    mqtt::ReasonCode reason = mqtt::ReasonCode::kSuccess;
   };
   struct Incoming;  // Handles one received packet; see client_receive.cc.
 

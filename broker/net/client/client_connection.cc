@@ -44,18 +44,22 @@ ClientConnection::ClientConnection(client::Client& client, client::ClientEvents&
       read_buffer_(read_bytes) {}
 
 Result<void> ClientConnection::open(const ServerAddress& server, Instant deadline) {
-  CHECK(!socket_);
   auto socket = connect_to(server, clock_, deadline);
   if (!socket) {
     return fail(std::move(socket.error()));
   }
-  socket_ = std::move(*socket);
+  open(std::move(*socket));
+  return {};
+}
+
+void ClientConnection::open(OwnedSocket socket) {
+  CHECK(!socket_);
+  socket_ = std::move(socket);
   if (stream_ != nullptr) {
     stream_->start(buffers_);
   }
   client_.connect(clock_.now());
   flush();
-  return {};
 }
 
 bool ClientConnection::turn(Instant until, std::span<pollfd> others) {
@@ -67,13 +71,17 @@ bool ClientConnection::turn(Instant until, std::span<pollfd> others) {
   if (!goes_on()) {
     return false;
   }
-  wait(until, others);
-  if (readable_) {
+  serve(wait(until, others));
+  flush();
+  return goes_on();
+}
+
+void ClientConnection::serve(short revents) {
+  // An error or a hang-up is found by reading.
+  if (socket_ && (revents & (POLLIN | POLLERR | POLLHUP)) != 0) {
     read();
   }
   client_.tick(clock_.now(), events_);
-  flush();
-  return goes_on();
 }
 
 bool ClientConnection::goes_on() {
@@ -84,23 +92,25 @@ bool ClientConnection::goes_on() {
   return false;
 }
 
-void ClientConnection::wait(Instant until, std::span<pollfd> others) {
+pollfd ClientConnection::awaited() const {
   const bool reads = client_.output().size() < kOutputPauseBytes;
   short wanted = reads ? POLLIN : 0;
   if (has_output() && !write_failed_) {
     wanted = static_cast<short>(wanted | POLLOUT);
   }
+  return {.fd = socket_.descriptor(), .events = wanted, .revents = 0};
+}
+
+short ClientConnection::wait(Instant until, std::span<pollfd> others) {
   polled_.assign(others.begin(), others.end());
-  polled_.push_back({.fd = socket_.descriptor(), .events = wanted, .revents = 0});
+  polled_.push_back(awaited());
   const Instant due = std::min({until, client_.next_deadline(), goodbye_deadline_});
   const int ready = poll(polled_.data(), polled_.size(), poll_timeout(clock_.now(), due));
   CHECK(ready >= 0 || errno == EINTR);
   for (std::size_t i = 0; i < others.size(); ++i) {
     others[i].revents = ready > 0 ? polled_[i].revents : short{0};
   }
-  // An error or a hang-up is found by reading.
-  const short found = ready > 0 ? polled_.back().revents : short{0};
-  readable_ = (found & (POLLIN | POLLERR | POLLHUP)) != 0;
+  return ready > 0 ? polled_.back().revents : short{0};
 }
 
 // --- Output ---

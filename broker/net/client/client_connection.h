@@ -40,11 +40,20 @@ class ClientConnection final : private DecodedSink {
   // Blocks until the TCP connection is established or fails, or until `deadline`. On success,
   // CONNECT is on its way. The errors are those of connect_to. Call it only once.
   [[nodiscard]] Result<void> open(const ServerAddress& server, Instant deadline);
+  // Does the same with a connected, non-blocking socket, such as one end of a socket pair.
+  void open(OwnedSocket socket);
 
   // Sends pending output, waits, and then reads and writes. The wait ends when the socket or one of
   // `others` is ready (their `revents` are filled as by poll), at the client's deadline, or at
   // `until`. Returns false once the connection has ended and nothing more can be done for it.
   [[nodiscard]] bool turn(Instant until, std::span<pollfd> others = {});
+
+  // A caller that does its own waiting makes a turn of three steps: it calls `flush`, polls
+  // `awaited` until the client's deadline, and passes the `revents` to `serve`. That reads and
+  // ticks, and leaves the replies for the next `flush`.
+  void flush();
+  [[nodiscard]] pollfd awaited() const;
+  void serve(short revents);
 
   // Returns the socket, for a caller that waits for many connections; -1 once it is closed.
   [[nodiscard]] int descriptor() const { return socket_.descriptor(); }
@@ -60,7 +69,6 @@ class ClientConnection final : private DecodedSink {
   void ready(const PeerFacts& /*facts*/) override {}
   void decoded(std::span<std::byte> bytes) override;
 
-  void flush();
   void flush_plain();
   void flush_stream();
   // Returns the number of bytes that the socket took; 0 if it is full or has failed.
@@ -73,7 +81,8 @@ class ClientConnection final : private DecodedSink {
   // Sends the last bytes after the client has ended, then waits for the peer to close. Returns
   // false when that is done.
   [[nodiscard]] bool say_goodbye();
-  void wait(Instant until, std::span<pollfd> others);
+  // Returns the `revents` of the socket.
+  [[nodiscard]] short wait(Instant until, std::span<pollfd> others);
 
   client::Client& client_;
   client::ClientEvents& events_;
@@ -85,7 +94,6 @@ class ClientConnection final : private DecodedSink {
   Bytes unread_;  // The received part of an incomplete packet.
   std::vector<pollfd> polled_;
   std::string loss_;
-  bool readable_ = false;
   bool write_failed_ = false;  // Sending is impossible; received bytes are still read.
   bool said_goodbye_ = false;
   Instant goodbye_deadline_ = kNever;  // Set when the client ends; each send extends it.

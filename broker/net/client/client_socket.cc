@@ -44,15 +44,25 @@ Result<Addresses> resolve(const ServerAddress& server, const std::string& host,
   return Addresses(list);
 }
 
+struct Patience {
+  const Clock& clock;
+  Instant deadline;
+  const ConnectWait& wait;
+};
+
 // Returns 0 once the socket is connected, or else the error number.
-int await_connected(int descriptor, const Clock& clock, Instant deadline) {
+int await_connected(int descriptor, const Patience& patience) {
+  const auto& [clock, deadline, wait] = patience;
   while (true) {
     pollfd entry{.fd = descriptor, .events = POLLOUT, .revents = 0};
-    const int ready = poll(&entry, 1, poll_timeout(clock.now(), deadline));
-    if (ready < 0 && errno != EINTR) {
+    if (wait) {
+      if (!wait(entry, deadline)) {
+        return ECANCELED;
+      }
+    } else if (poll(&entry, 1, poll_timeout(clock.now(), deadline)) < 0 && errno != EINTR) {
       return errno;
     }
-    if (ready > 0) {
+    if (entry.revents != 0) {
       int error = 0;
       socklen_t size = sizeof(error);
       return getsockopt(descriptor, SOL_SOCKET, SO_ERROR, &error, &size) == 0 ? error : errno;
@@ -74,8 +84,8 @@ int bind_local(int descriptor, int family, const addrinfo* list) {
 }
 
 // Returns 0 and sets `result`, or returns the error number. `local` may be null.
-int try_address(const addrinfo& address, const addrinfo* local, const Clock& clock,
-                Instant deadline, OwnedSocket& result) {
+int try_address(const addrinfo& address, const addrinfo* local, const Patience& patience,
+                OwnedSocket& result) {
   OwnedSocket socket(::socket(address.ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0),
                      nullptr);
   if (!socket) {
@@ -91,7 +101,7 @@ int try_address(const addrinfo& address, const addrinfo* local, const Clock& clo
     if (errno != EINPROGRESS && errno != EINTR) {
       return errno;
     }
-    if (const int failed = await_connected(descriptor, clock, deadline); failed != 0) {
+    if (const int failed = await_connected(descriptor, patience); failed != 0) {
       return failed;
     }
   }
@@ -110,7 +120,8 @@ std::string address_text(const ServerAddress& server) {
   return is_ipv6 ? '[' + server.host + ']' + port : server.host + port;
 }
 
-Result<OwnedSocket> connect_to(const ServerAddress& server, const Clock& clock, Instant deadline) {
+Result<OwnedSocket> connect_to(const ServerAddress& server, const Clock& clock, Instant deadline,
+                               const ConnectWait& wait) {
   const auto addresses = resolve(server, server.host, server.port);
   if (!addresses) {
     return fail(addresses.error());
@@ -124,11 +135,11 @@ Result<OwnedSocket> connect_to(const ServerAddress& server, const Clock& clock, 
     left.push_back(address);
   }
   int failed = EADDRNOTAVAIL;
-  for (std::size_t i = 0; i < left.size(); ++i) {
+  for (std::size_t i = 0; i < left.size() && failed != ECANCELED; ++i) {
     const Instant now = clock.now();
     const auto share = (std::max(deadline, now) - now) / static_cast<int>(left.size() - i);
     OwnedSocket socket;
-    const int error = try_address(*left[i], local->get(), clock, now + share, socket);
+    const int error = try_address(*left[i], local->get(), {clock, now + share, wait}, socket);
     if (error == 0) {
       return socket;
     }

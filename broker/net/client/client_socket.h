@@ -1,7 +1,10 @@
 // Connects to a server by name. These calls block their thread and are meant for client programs.
 #pragma once
 
+#include <poll.h>
+
 #include <cstdint>
+#include <functional>
 #include <string>
 
 #include "base/result.h"
@@ -19,11 +22,14 @@ struct ServerAddress {
 // Returns a text such as "localhost:1883" or "[::1]:1883".
 [[nodiscard]] std::string address_text(const ServerAddress& server);
 
+// Waits as poll does, for a caller that has other work meanwhile. Returning false gives up.
+using ConnectWait = std::function<bool(pollfd& socket, Instant until)>;
+
 // Returns a connected, non-blocking socket. All addresses of the name are tried in the resolver's
 // order, each with an equal share of the time until `deadline`. The resolver runs first and has its
 // own time limit. The error is that of the last address: "cannot connect to localhost:1883:
 // Connection refused".
 [[nodiscard]] Result<OwnedSocket> connect_to(const ServerAddress& server, const Clock& clock,
-                                             Instant deadline);
+                                             Instant deadline, const ConnectWait& wait = {});
 
 }  // namespace godwit::net
