@@ -88,6 +88,7 @@ class Host {
   // Returns the sum of all rows of a metric.
   [[nodiscard]] virtual std::uint64_t metric(std::string_view name) const = 0;
   [[nodiscard]] virtual std::shared_ptr<const AccessState> access() const = 0;
+  [[nodiscard]] virtual connector::Control* connectors() const = 0;  // It may be null.
   // This one blocks for some 20 ms.
   [[nodiscard]] virtual Result<std::string> hash(std::string_view password, bool for_scram) = 0;
 

@@ -83,6 +83,22 @@ std::shared_ptr<const access::Bans> StoredAccess::bans() const {
   return bans;
 }
 
+std::vector<connector::Record> StoredAccess::connectors() const {
+  std::vector<connector::Record> records;
+  for (const auto& [key, entry] : all(kConnectorRecord)) {
+    records.push_back({entry.record.name, entry.record.text});
+  }
+  for (const auto& [key, entry] : all(kPauseRecord)) {
+    const std::string& name = entry.record.name;
+    auto place = std::ranges::lower_bound(records, name, {}, &connector::Record::name);
+    if (place == records.end() || place->name != name) {
+      place = records.insert(place, connector::Record{name, {}});
+    }
+    place->is_paused = true;
+  }
+  return records;
+}
+
 bool AccessState::has_user(const std::string& name) const {
   const StoredAccess::Entry* entry = stored.find(StoredAccess::key_of(kUserRecord, name));
   return entry != nullptr ? !entry->record.text.empty() : file_users->find(name) != nullptr;

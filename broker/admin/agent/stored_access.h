@@ -1,4 +1,4 @@
-// Users, rules and bans that an operator has set are records of the broker's own tenant
+// Users, rules, bans and connectors that an operator has set are records of the broker's own tenant
 // (front::kOwnTenant). StoredAccess is one node's copy of them.
 //
 // A record's key is its kind and its name in hexadecimal digits, which is a valid topic and sorts
@@ -12,22 +12,27 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/time.h"
 #include "broker/access/bans.h"
 #include "broker/access/passwords/password_file.h"
 #include "broker/access/rules/policy.h"
+#include "broker/connector/control.h"
 
 namespace godwit::admin {
 
 inline constexpr std::string_view kUserRecord = "user";
 inline constexpr std::string_view kRuleRecord = "rule";
 inline constexpr std::string_view kBanRecord = "ban";
+// A pause is a record of its own, so that it cannot undo a definition that is set at the same time.
+inline constexpr std::string_view kConnectorRecord = "connector";
+inline constexpr std::string_view kPauseRecord = "pause";
 
 struct AccessRecord {
   std::string name;  // The name of a ban is its kind, a colon, and who is banned.
-  // This is the hash of a user, the line of a rule, or the reason of a ban. A user without a hash
-  // is removed, although the password file may have the name.
+  // This is the hash of a user, the line of a rule, the reason of a ban, or the options of a
+  // connector. A user without a hash is removed, although the password file may have the name.
   std::string text;
   // A ban ends at this time in milliseconds since 1970, however late a node learns of it.
   std::optional<std::uint64_t> ends = {};
@@ -69,6 +74,8 @@ class StoredAccess {
       std::shared_ptr<const access::Policy> file) const;
   // Returns null if there are no bans.
   [[nodiscard]] std::shared_ptr<const access::Bans> bans() const;
+  // Returns the connectors that are defined or paused by a record, by name.
+  [[nodiscard]] std::vector<connector::Record> connectors() const;
 
  private:
   Entries entries_;

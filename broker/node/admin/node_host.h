@@ -29,6 +29,7 @@ class NodeHost final : public admin::Host {
     std::string self;  // This is cluster.self.
     std::function<admin::ReloadFacts()> reload;
     std::function<std::string()> configuration;
+    connector::Control* connectors = nullptr;
   };
   explicit NodeHost(Needs needs);
 
@@ -41,6 +42,7 @@ class NodeHost final : public admin::Host {
   [[nodiscard]] std::uint64_t random() override;
   [[nodiscard]] std::uint64_t metric(std::string_view name) const override;
   [[nodiscard]] std::shared_ptr<const admin::AccessState> access() const override;
+  [[nodiscard]] connector::Control* connectors() const override { return needs_.connectors; }
   [[nodiscard]] Result<std::string> hash(std::string_view password, bool for_scram) override;
 
   [[nodiscard]] std::vector<admin::Member> members() const override;
