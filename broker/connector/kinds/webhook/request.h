@@ -1,0 +1,43 @@
+// Decides what a webhook sends, and what an answer means. The code is pure.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "broker/access/sha256.h"
+#include "broker/connector/message.h"
+
+namespace godwit::webhook {
+
+// Only a single message makes a larger body.
+inline constexpr std::size_t kBatchBytesMax = 1'000'000;
+
+struct Request {
+  std::string body;
+  std::vector<std::string> headers;  // No text of a publisher gets into these.
+  std::size_t messages = 0;
+};
+
+// Takes as many of the first messages as fit, and at least one. Without `as_array` it takes one.
+[[nodiscard]] Request request_for(std::span<const connector::Outgoing* const> messages,
+                                  bool as_array);
+// Adds the headers with the time and the signature.
+void sign(Request& request, std::string_view key, std::uint64_t seconds_since_1970,
+          const access::Sha256& sha256);
+
+enum class Verdict : std::uint8_t {
+  kDelivered,
+  kRejected,  // The status is about the messages.
+  kRepeat,
+  kBlocked,  // A person has to act.
+};
+
+[[nodiscard]] Verdict verdict_of(long status);
+// Returns a text such as "answers 404; check the path of the url".
+[[nodiscard]] std::string status_text(long status);
+
+}  // namespace godwit::webhook
