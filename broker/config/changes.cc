@@ -3,13 +3,16 @@
 #include <algorithm>
 
 #include "broker/config/options/table.h"
-#include "broker/config/origins.h"
+#include "broker/config/sources/origins.h"
 #include "broker/config/sources/profile.h"
 
 namespace godwit::config {
 namespace {
 
 std::string text_of(const Option& option, const OptionValue& value) {
+  if (option.name == "connector.url") {
+    return quoted_text("***");  // A change is logged, and the URL of a webhook may hold a token.
+  }
   const bool masked = option.secret && !std::get<std::string>(value).empty();
   return masked ? quoted_text("***") : value_text(option, value);
 }
@@ -34,8 +37,8 @@ ConfigChanges compare_configs(const Config& running, const Config& wanted) {
     const std::size_t before = count_of(section, running);
     const std::size_t after = count_of(section, wanted);
     if (before != after) {
-      changes.restart.push_back(
-          {std::string(section.name), std::to_string(before), std::to_string(after)});
+      (section.reloadable ? changes.reloadable : changes.restart)
+          .push_back({std::string(section.name), std::to_string(before), std::to_string(after)});
     }
   }
   for (const Option& option : options()) {
@@ -54,6 +57,11 @@ ConfigChanges compare_configs(const Config& running, const Config& wanted) {
 }
 
 Config with_reloadable(Config running, const Config& wanted) {
+  for (const Section& section : sections()) {
+    if (section.reloadable) {
+      section.resize(running, section.size(wanted));
+    }
+  }
   for (const Option& option : options()) {
     if (!option.reloadable) {
       continue;

@@ -11,6 +11,7 @@
 #include "base/os/cgroup.h"
 #include "base/telemetry/log.h"
 #include "base/time.h"
+#include "broker/connector/definition.h"
 #include "broker/front/common/queue_rules.h"
 #include "broker/net/accept/placement.h"
 #include "broker/net/layers/tls/tls_settings.h"
@@ -210,6 +211,16 @@ struct MqttConfig {
   bool client_events = false;
 };
 
+// The first two fields restrict the connectors that the API defines. If empty, they allow nothing.
+struct ConnectorSettings {
+  std::string files_folder = {};
+  std::vector<std::string> hosts = {};
+  std::uint32_t dead_messages_max = 1'000'000;
+  std::size_t dead_bytes_max = std::size_t{1} << 30U;
+
+  friend bool operator==(const ConnectorSettings&, const ConnectorSettings&) = default;
+};
+
 // A named set of settings and restrictions; see config/sources/profile.h.
 enum class Profile : std::uint8_t { kDevelopment, kDefault, kHardened };
 
@@ -252,6 +263,8 @@ struct Config {
   ClusterConfig cluster;
   LimitsConfig limits;
   std::vector<front::QueueRule> queues;
+  std::vector<connector::Definition> connectors = {};
+  ConnectorSettings connector_settings = {};
 
   [[nodiscard]] bool has_disk() const { return storage.enabled && !cluster.is_edge(); }
 };

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "broker/config/config.h"
-#include "broker/config/origins.h"
 #include "broker/config/sources/environment.h"
+#include "broker/config/sources/origins.h"
 #include "broker/config/sources/setting.h"
 
 namespace godwit::config {

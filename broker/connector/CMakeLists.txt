@@ -1,5 +1,10 @@
 add_room(connector
-  SOURCES field.cc url.cc
-  HEADERS control.h definition.h field.h message.h port.h url.h
+  SOURCES checks.cc field.cc url.cc
+  HEADERS checks.h control.h definition.h field.h message.h port.h url.h
   MAY_USE base mqtt client
   PACKAGES fmt::fmt)
+
+# checks.cc refuses a kind that the build lacks.
+foreach(kind GODWIT_WEBHOOK GODWIT_POSTGRESQL GODWIT_KAFKA GODWIT_RABBITMQ)
+  target_compile_definitions(room_connector PRIVATE "${kind}=$<IF:$<BOOL:${${kind}}>,true,false>")
+endforeach()

@@ -1,6 +1,7 @@
 #include "broker/cli/config/config.h"
 
 #include "base/os/exit_code.h"
+#include "broker/config/files/connector_files.h"
 #include "broker/config/files/loaded.h"
 #include "broker/config/files/warnings.h"
 #include "broker/config/print/report.h"
@@ -14,8 +15,11 @@ int run_command(const ConfigCheckCommand& command) {
     return config::report(loaded.error());
   }
   config::print_warnings(*loaded);
-  const Result<void> usable = config::check_data_folder(loaded->config);
-  return usable ? os::kExitOk : config::report({usable.error()});
+  Problems problems = config::check_connector_files(loaded->config, loaded->origins);
+  if (const Result<void> usable = config::check_data_folder(loaded->config); !usable) {
+    problems.push_back(usable.error());
+  }
+  return problems.empty() ? os::kExitOk : config::report(problems);
 }
 
 int run_command(const ConfigShowCommand& command) {

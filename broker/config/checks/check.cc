@@ -8,6 +8,7 @@
 #include "broker/config/address.h"
 #include "broker/config/checks/check_cluster.h"
 #include "broker/config/listener_kind.h"
+#include "broker/connector/checks.h"
 #include "cluster/peer/wire/hello.h"
 
 namespace godwit::config {
@@ -57,6 +58,7 @@ class ConfigChecker {
     check_binds();
     check_tracing();
     check_queues();
+    check_connectors();
     if (config_.profile == Profile::kDevelopment) {
       check_development();
     }
@@ -199,6 +201,15 @@ class ConfigChecker {
       }
       if (rule.limits.bytes_max != 0 && rule.limits.bytes_max < kBytesMin) {
         report("queue.bytes_max", at, "must be at least 1 KiB; write a unit, as in \"64 MiB\"");
+      }
+    }
+  }
+
+  void check_connectors() {
+    const std::span<const connector::Definition> all = config_.connectors;
+    for (std::size_t at = 0; at < all.size(); ++at) {
+      for (const connector::Flaw& flaw : connector::flaws_of(all[at], all.first(at))) {
+        report(fmt::format("connector.{}", flaw.option), at, flaw.text);
       }
     }
   }

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "broker/config/config.h"
-#include "broker/config/origins.h"
+#include "broker/config/sources/origins.h"
 #include "broker/config/sources/setting.h"
 
 namespace godwit::config {

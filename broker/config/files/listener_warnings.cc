@@ -7,7 +7,7 @@
 #include "base/os/user_file.h"
 #include "broker/config/address.h"
 #include "broker/config/listener_kind.h"
-#include "broker/config/origins.h"
+#include "broker/config/sources/origins.h"
 
 namespace godwit::config {
 namespace {

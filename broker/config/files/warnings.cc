@@ -10,6 +10,16 @@
 #include "broker/config/sources/sizing.h"
 
 namespace godwit::config {
+namespace {
+
+std::vector<std::string> connector_warnings(const Config& config) {
+  if (config.connectors.empty() || config.storage.enabled || config.cluster.is_edge()) {
+    return {};
+  }
+  return {"storage.enabled is false, so a restart loses the messages that wait for connectors"};
+}
+
+}  // namespace
 
 void log_warnings(const Log& log, const Loaded& loaded) {
   for (const std::string& warning : loaded.ignored_variables) {
@@ -32,6 +42,9 @@ void log_warnings(const Log& log, const Loaded& loaded) {
   }
   for (const std::string& warning : listener_warnings(config)) {
     log.warn("listener_doubtful", {{"detail", warning}});
+  }
+  for (const std::string& warning : connector_warnings(config)) {
+    log.warn("connectors_without_storage", {{"detail", warning}});
   }
   log_warnings(log, loaded.files.access);
   log_warnings(log, loaded.files.certificates);
@@ -69,6 +82,7 @@ void print_warnings(const Loaded& loaded) {
 
 void print_warnings(const Config& config) {
   print_warnings(listener_warnings(config));
+  print_warnings(connector_warnings(config));
   if (const auto warning = memory_warning(config)) {
     print_warnings(std::vector{*warning});
   }

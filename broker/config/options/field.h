@@ -43,10 +43,16 @@ template <>
 inline constexpr std::string_view kChoices<NodeRole>[] = {"storage", "edge"};
 template <>
 inline constexpr std::string_view kChoices<DefaultThreads>[] = {"few", "auto"};
+template <>
+inline constexpr std::string_view kChoices<connector::Kind>[] = {"mqtt", "webhook", "postgresql",
+                                                                 "kafka", "rabbitmq"};
+template <>
+inline constexpr std::string_view kChoices<connector::WhenFull>[] = {"refuse", "drop_oldest"};
 
 template <class Field>
 OptionValue to_value(const Field& field) {
-  if constexpr (std::is_same_v<Field, bool> || std::is_same_v<Field, std::string>) {
+  if constexpr (std::is_same_v<Field, bool> || std::is_same_v<Field, std::string> ||
+                std::is_same_v<Field, Texts>) {
     return field;
   } else if constexpr (std::is_same_v<Field, Duration>) {
     return std::int64_t{std::chrono::duration_cast<std::chrono::seconds>(field).count()};
@@ -71,8 +77,8 @@ template <class Field>
 void from_value(Field& field, const OptionValue& value) {
   if constexpr (std::is_same_v<Field, bool>) {
     field = std::get<bool>(value);
-  } else if constexpr (std::is_same_v<Field, std::string>) {
-    field = std::get<std::string>(value);
+  } else if constexpr (std::is_same_v<Field, std::string> || std::is_same_v<Field, Texts>) {
+    field = std::get<Field>(value);
   } else if constexpr (std::is_same_v<Field, Duration>) {
     field = std::chrono::seconds(std::get<std::int64_t>(value));
   } else if constexpr (std::is_enum_v<Field>) {

@@ -1,4 +1,4 @@
-// The rows of the option table are split over six files. Only config/options/table.cc uses this
+// The rows of the option table are split over seven files. Only config/options/table.cc uses this
 // header.
 #pragma once
 
@@ -21,5 +21,7 @@ namespace godwit::config {
 [[nodiscard]] std::span<const Option> cluster_option_rows();
 // Returns the rows of the sections `limits` and `queue`.
 [[nodiscard]] std::span<const Option> limit_option_rows();
+// Returns the rows of the sections `connector` and `connectors`.
+[[nodiscard]] std::span<const Option> connector_option_rows();
 
 }  // namespace godwit::config

@@ -100,6 +100,13 @@ constexpr std::array kSections = {
                     "table that matches applies: see `limits.md`.",
             .resize = [](Config& config, std::size_t count) { config.queues.resize(count); },
             .size = [](const Config& config) { return config.queues.size(); }},
+    Section{.name = "connector",
+            .help = "Carries messages to or from another server, `[[connector]]` for each: see "
+                    "`docs/connectors/README.md`. A reload may add and remove tables.",
+            .resize = [](Config& config, std::size_t count) { config.connectors.resize(count); },
+            .size = [](const Config& config) { return config.connectors.size(); },
+            .reloadable = true},
+    Section{.name = "connectors", .help = "What the API may define, and the dead letters."},
 };
 
 // Formats 1048576 as "1 MiB". A unit is used only if the result is exact.
@@ -120,7 +127,8 @@ const std::vector<Option>& all_options() {
     std::vector<Option> all;
     for (const std::span<const Option> rows :
          {general_option_rows(), listener_option_rows(), gateway_option_rows(),
-          storage_option_rows(), cluster_option_rows(), limit_option_rows()}) {
+          storage_option_rows(), cluster_option_rows(), limit_option_rows(),
+          connector_option_rows()}) {
       all.insert(all.end(), rows.begin(), rows.end());
     }
     std::ranges::stable_sort(
@@ -194,6 +202,11 @@ std::string value_text(const Option& option, const OptionValue& value) {
   if (const std::string* text = std::get_if<std::string>(&value)) {
     return quoted_text(*text);
   }
+  if (const Texts* texts = std::get_if<Texts>(&value)) {
+    Texts quoted;
+    std::ranges::transform(*texts, std::back_inserter(quoted), quoted_text);
+    return fmt::format("[{}]", fmt::join(quoted, ", "));
+  }
   const std::int64_t number = std::get<std::int64_t>(value);
   if (option.type != OptionType::kBytes) {
     return fmt::format("{}", number);
@@ -228,11 +241,16 @@ std::string bounds_text(const Option& option) {
     case OptionType::kAddress:
       return "HOST:PORT";
     case OptionType::kText:
-      return fmt::format("UTF-8, {} bytes at most", kTextBytesMax);
+      return fmt::format("UTF-8, {} bytes at most", option.text_bytes_max());
+    case OptionType::kTexts:
+      return fmt::format("at most {} texts of {} bytes in UTF-8", kTextsMax,
+                         option.text_bytes_max());
     case OptionType::kPath:
       return "a readable file";
     case OptionType::kFolder:
-      return "a folder, made if it is missing";
+      return std::get<std::string>(default_value(option)).empty()
+                 ? "a folder"
+                 : "a folder, made if it is missing";
   }
   return "";
 }
@@ -253,6 +271,8 @@ std::string_view type_text(OptionType type) {
       return "address";
     case OptionType::kText:
       return "text";
+    case OptionType::kTexts:
+      return "list of texts";
     case OptionType::kPath:
       return "path";
     case OptionType::kFolder:

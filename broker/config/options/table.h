@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 #include <variant>
+#include <vector>
 
 #include "broker/config/config.h"
 
@@ -22,12 +23,14 @@ enum class OptionType : std::uint8_t {
   kBytes,    // An integer, or text such as "64 MiB".
   kChoice,   // One of Option::choices.
   kAddress,  // HOST:PORT, see config/address.h.
-  kText,     // An MQTT string: UTF-8 without U+0000, at most kTextBytesMax.
+  kText,     // An MQTT string: UTF-8 without U+0000, at most text_bytes_max().
+  kTexts,    // A list of at most kTextsMax such texts.
   kPath,     // Relative paths in a file are taken from the folder of that file.
   kFolder,   // Like kPath, but names a folder.
 };
 
 inline constexpr std::size_t kTextBytesMax = 1'024;
+inline constexpr std::size_t kTextsMax = 256;
 // This number stands for "auto" while a configuration is loaded. A loaded one never has it.
 inline constexpr std::int64_t kAutoNumber = 0;
 
@@ -35,8 +38,9 @@ inline constexpr std::int64_t kAutoNumber = 0;
   return type == OptionType::kPath || type == OptionType::kFolder;
 }
 
+using Texts = std::vector<std::string>;
 // The value of an option. The option's type determines the alternative.
-using OptionValue = std::variant<bool, std::int64_t, std::string>;
+using OptionValue = std::variant<bool, std::int64_t, std::string, Texts>;
 
 // Reads and writes one field of a Config. `instance` is the index within a repeatable section, and
 // otherwise 0. The Config must have that instance.
@@ -56,10 +60,14 @@ struct Option {
   bool secret = false;            // Never shown: not in messages, logs or `godwit config show`.
   std::string_view flag = {};     // A flag of `serve` besides --set, such as "--bind".
   std::string_view help;          // One or more sentences.
-  // An extra check for kText. Returns the end of a sentence, such as "must begin with /", or an
+  // An extra check for a text. Returns the end of a sentence, such as "must begin with /", or an
   // empty text if the value is valid.
   std::string_view (*refuse)(std::string_view text) = nullptr;
   OptionField field;
+
+  [[nodiscard]] std::size_t text_bytes_max() const {
+    return max > 0 ? static_cast<std::size_t>(max) : kTextBytesMax;
+  }
 };
 
 // A Section is a table of the TOML file. The section without a name holds the options at the top.
@@ -70,6 +78,7 @@ struct Section {
   void (*resize)(Config& config, std::size_t count) = nullptr;
   // Returns the number of instances. Null unless the section is repeatable.
   std::size_t (*size)(const Config& config) = nullptr;
+  bool reloadable = false;  // A reload may add and remove instances.
 
   [[nodiscard]] bool repeatable() const { return resize != nullptr; }
 };

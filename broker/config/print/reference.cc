@@ -39,8 +39,8 @@ queue_bytes_max = "256 MiB"
 
 An unknown option, a value of the wrong type or out of its bounds, or a combination that cannot be
 meant stops the start: all of them are listed, each with file and line, and the exit code is 2.
-`godwit config check --config FILE` does the same without starting. It also reads passwords, rules
-and certificates, and checks that its user can make or write the data folder and that the folder is
+`godwit config check --config FILE` does the same without starting. It also reads passwords, rules,
+certificates and the files of connectors, and checks that its user can make or write the data folder and that the folder is
 empty or a store of this cluster. It does not bind addresses, open the store or reach other nodes.
 
 Every text file may be UTF-8, UTF-16 or UTF-32, with or without a byte order mark, and its lines may
@@ -63,7 +63,8 @@ named below. In the environment an option is `GODWIT_` and its name in upper cas
 underscores for each dot: `GODWIT_LIMITS__QUEUE_MESSAGES_MAX`. A number says which one of a section
 that may stand several times, counted from 0: `listener.tcp.1.bind` after `--set`, or
 `GODWIT_LISTENER__TCP__1__BIND`, is the second `[[listener.tcp]]`, which is made if need be. Relative
-paths begin in the folder of the file that names them, otherwise in the working directory.
+paths begin in the folder of the file that names them, otherwise in the working directory. A flag or
+a variable gives a list as `a,b`, or as `["a", "b"]` if a text has a comma or begins with `[`.
 
 `GODWIT_CONFIG` names the configuration file as `--config` does, `GODWIT_PROFILE` the profile. Any
 other variable with `GODWIT_` stops the start like an unknown option if its name has `__` in it.

@@ -12,7 +12,7 @@
 
 #include "base/result.h"
 #include "broker/config/options/table.h"
-#include "broker/config/origins.h"
+#include "broker/config/sources/origins.h"
 
 namespace godwit::config {
 
@@ -30,7 +30,7 @@ struct Untyped {
 // empty. Setting::option is then the name of the section.
 struct Stands {};
 
-using RawValue = std::variant<bool, std::int64_t, double, std::string, Untyped, Stands>;
+using RawValue = std::variant<bool, std::int64_t, double, std::string, Texts, Untyped, Stands>;
 
 struct Setting {
   std::string option;

@@ -11,7 +11,7 @@
 #include <string_view>
 
 #include "broker/config/config.h"
-#include "broker/config/origins.h"
+#include "broker/config/sources/origins.h"
 
 namespace godwit::config {
 

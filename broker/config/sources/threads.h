@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "broker/config/config.h"
-#include "broker/config/origins.h"
+#include "broker/config/sources/origins.h"
 
 namespace godwit::config {
 

@@ -149,8 +149,18 @@ class TomlReader {
       setting.value = fraction->get();
     } else if (const auto* text = node.as_string()) {
       setting.value = text->get();
-    } else {
+    } else if (find_option(name)->type != OptionType::kTexts) {
       report(node, fmt::format("{} must be one value", name));
+      return;
+    } else if (const toml::array* list = node.as_array();
+               list != nullptr &&
+               (list->empty() || list->is_homogeneous(toml::node_type::string))) {
+      Texts& texts = setting.value.emplace<Texts>();
+      for (const toml::node& one : *list) {
+        texts.push_back(one.as_string()->get());
+      }
+    } else {
+      report(node, fmt::format("{} must be a list of texts in quotes", name));
       return;
     }
     settings_.push_back(std::move(setting));

@@ -2,10 +2,12 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <filesystem>
 #include <limits>
+#include <nlohmann/json.hpp>
 
 #include "base/encoding/plain_text.h"
 #include "broker/config/address.h"
@@ -105,11 +107,14 @@ Result<OptionValue> to_number(const Option& option, const RawValue& value) {
   return *number;
 }
 
-bool is_choice(std::string_view choices, std::string_view text) {
-  if (text.empty() || text.find(' ') != std::string_view::npos) {
-    return false;
+// Returns the choice as the row spells it.
+Result<OptionValue> to_choice(const Option& option, std::string_view text) {
+  const std::size_t at = in_lower_case(fmt::format(" {} ", option.choices))
+                             .find(in_lower_case(fmt::format(" {} ", text)));
+  if (at == std::string::npos || text.find(' ') != std::string_view::npos) {
+    return fail(Error{fmt::format("must be one of {}", bounds_text(option))});
   }
-  return fmt::format(" {} ", choices).find(fmt::format(" {} ", text)) != std::string::npos;
+  return std::string(option.choices.substr(at, text.size()));
 }
 
 Result<OptionValue> to_text(const Option& option, const Setting& setting) {
@@ -121,10 +126,7 @@ Result<OptionValue> to_text(const Option& option, const Setting& setting) {
     return fail(Error{"must not contain U+0000"});  // A system call would cut the text there.
   }
   if (option.type == OptionType::kChoice) {
-    if (std::string choice = in_lower_case(*text); is_choice(option.choices, choice)) {
-      return choice;
-    }
-    return fail(Error{fmt::format("must be one of {}", bounds_text(option))});
+    return to_choice(option, *text);
   }
   constexpr std::size_t kAddressBytesMax = 64;  // An IPv6 address with brackets and port has 47.
   if (option.type == OptionType::kAddress && text->size() > kAddressBytesMax) {
@@ -135,20 +137,62 @@ Result<OptionValue> to_text(const Option& option, const Setting& setting) {
       return fail(parsed.error());
     }
   }
-  if (option.type == OptionType::kText &&
-      (text->size() > kTextBytesMax || mqtt::find_invalid_utf8(*text))) {
+  if ((option.type == OptionType::kText || option.type == OptionType::kTexts) &&
+      (text->size() > option.text_bytes_max() || mqtt::find_invalid_utf8(*text))) {
     return fail(Error{fmt::format("must be {}", bounds_text(option))});
   }
   if (option.refuse != nullptr && !option.refuse(*text).empty()) {
     return fail(Error{std::string(option.refuse(*text))});
   }
-  if (option.type == OptionType::kFolder && text->empty()) {
+  if (option.type == OptionType::kFolder && text->empty() &&
+      default_value(option) != OptionValue(*text)) {
     return fail(Error{"must name a folder"});
   }
   if (is_path(option.type) && !text->empty() && !setting.base_folder.empty()) {
     return (std::filesystem::path(setting.base_folder) / *text).string();
   }
   return *text;
+}
+
+// A flag or a variable gives a list as `a,b`, or in JSON if a text has a comma or begins with `[`.
+std::optional<Texts> parse_texts(std::string_view text) {
+  if (without_blanks(text).starts_with('[')) {
+    const auto list = nlohmann::json::parse(text, nullptr, false);
+    if (list.is_array() &&
+        std::all_of(list.begin(), list.end(), [](const auto& one) { return one.is_string(); })) {
+      return list.get<Texts>();
+    }
+    return std::nullopt;
+  }
+  Texts texts;
+  while (!text.empty()) {
+    const std::string_view one = text.substr(0, text.find(','));
+    texts.emplace_back(without_blanks(one));
+    text.remove_prefix(std::min(one.size() + 1, text.size()));
+  }
+  return texts;
+}
+
+Result<OptionValue> to_texts(const Option& option, const RawValue& value) {
+  std::optional<Texts> texts;
+  if (const auto* typed = std::get_if<Texts>(&value)) {
+    texts = *typed;
+  } else if (const auto* raw = std::get_if<Untyped>(&value)) {
+    texts = parse_texts(raw->text);
+  }
+  if (!texts.has_value()) {
+    return fail(Error{R"(must be a list of texts, such as ["a", "b"])"});
+  }
+  if (texts->size() > kTextsMax) {
+    return fail(Error{fmt::format("must be {}", bounds_text(option))});
+  }
+  for (const std::string& text : *texts) {
+    auto one = to_text(option, {.option = {}, .value = text, .origin = {}, .base_folder = {}});
+    if (!one) {
+      return one;
+    }
+  }
+  return std::move(*texts);
 }
 
 // Quotes the text for a message, and shortens it if it is long.
@@ -184,6 +228,8 @@ Result<OptionValue> to_option_value(const Option& option, const Setting& setting
     case OptionType::kPath:
     case OptionType::kFolder:
       return to_text(option, setting);
+    case OptionType::kTexts:
+      return to_texts(option, setting.value);
   }
   return fail(Error{"has no type"});
 }
@@ -195,6 +241,9 @@ std::string described(const RawValue& value) {
     std::string operator()(double number) const { return fmt::format("{}", number); }
     std::string operator()(const std::string& text) const { return shown(text); }
     std::string operator()(const Untyped& raw) const { return shown(raw.text); }
+    std::string operator()(const Texts& texts) const {
+      return shown(fmt::format("{}", fmt::join(texts, ", ")));
+    }
     std::string operator()(Stands) const { return "a table"; }
   };
   return std::visit(Visitor{}, value);

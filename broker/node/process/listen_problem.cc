@@ -7,7 +7,7 @@
 #include <string>
 
 #include "broker/config/address.h"
-#include "broker/config/origins.h"
+#include "broker/config/sources/origins.h"
 
 namespace godwit::node {
 

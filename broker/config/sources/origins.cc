@@ -1,4 +1,4 @@
-#include "broker/config/origins.h"
+#include "broker/config/sources/origins.h"
 
 #include <fmt/format.h>
 

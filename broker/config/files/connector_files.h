@@ -1,0 +1,13 @@
+// Tries the files that connectors name. A connector reads them at each attempt, so a missing one
+// fails `godwit config check` but does not stop the start.
+#pragma once
+
+#include "base/result.h"
+#include "broker/config/config.h"
+#include "broker/config/sources/origins.h"
+
+namespace godwit::config {
+
+[[nodiscard]] Problems check_connector_files(const Config& config, const Origins& origins);
+
+}  // namespace godwit::config

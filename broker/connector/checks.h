@@ -1,0 +1,33 @@
+// Finds what cannot be meant in the definition of a connector. The bounds of single options are in
+// the option table. The code is pure.
+#pragma once
+
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "broker/connector/definition.h"
+#include "broker/connector/url.h"
+
+namespace godwit::connector {
+
+struct Flaw {
+  std::string_view option;  // Such as "url".
+  std::string text;         // It continues a sentence that begins with the option.
+};
+
+[[nodiscard]] bool is_valid_name(std::string_view name);
+// `earlier` holds the connectors from which this one must differ. No text quotes the URL.
+[[nodiscard]] std::vector<Flaw> flaws_of(const Definition& definition,
+                                         std::span<const Definition> earlier = {});
+// Says whether a message that a bridge sends out can match one of its filters of `in`.
+[[nodiscard]] bool overlaps(const Definition& definition);
+
+// Returns the hosts of `url` or `servers`, or none if that option is invalid.
+[[nodiscard]] std::vector<Endpoint> endpoints_of(const Definition& definition);
+// A host pattern is HOST or *.SUFFIX, with or without :PORT.
+[[nodiscard]] bool is_host_pattern(std::string_view pattern);
+[[nodiscard]] bool host_matches(std::string_view pattern, const Endpoint& endpoint);
+
+}  // namespace godwit::connector
