@@ -1,0 +1,199 @@
+#include "broker/connector/kinds/postgresql/attempt.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "broker/connector/kinds/postgresql/positions.h"
+#include "broker/connector/kinds/postgresql/statement.h"
+
+namespace godwit::postgresql {
+namespace {
+
+using connector::Fault;
+using connector::Outgoing;
+
+constexpr std::size_t kDefaultBatchMessages = 500;
+// A batch ends with the message that brings its topics and payloads to this size.
+constexpr std::size_t kBatchBytesMax = std::size_t{4} << 20U;
+
+// The timeouts free what a dead owner holds, even if no other owner follows.
+constexpr const char* kSetUpSession = R"(
+select set_config('synchronous_commit', case current_setting('synchronous_commit')
+                  when 'remote_apply' then 'remote_apply' else 'on' end, false),
+  set_config('statement_timeout', $1, false),
+  set_config('idle_in_transaction_session_timeout', $1, false),
+  set_config('tcp_keepalives_idle', '30', false), set_config('tcp_keepalives_interval', '10', false),
+  set_config('tcp_keepalives_count', '3', false))";
+
+class Writer {
+ public:
+  Writer(const connector::Definition& definition, Connection& connection, connector::Port& port)
+      : connection_(connection),
+        port_(port),
+        positions_(definition.name, connection, port),
+        statement_(definition, connection),
+        timeout_seconds_(definition.timeout_seconds),
+        batch_max_(definition.batch_messages_max == 0 ? kDefaultBatchMessages
+                                                      : definition.batch_messages_max),
+        limit_(batch_max_) {}
+
+  Fault run() {
+    Result<void, Fault> outcome = start();
+    while (outcome) {
+      take_messages();
+      // The position must not pass a message whose dead letter could still be lost.
+      if (waiting_.empty() || port_.is_rejecting()) {
+        report_ready();
+        outcome = connection_.idle();
+      } else if (const Batch batch = next_batch(); !batch.empty()) {
+        outcome = write(batch);
+      } else {
+        reject_unfit();
+      }
+    }
+    return outcome.error();
+  }
+
+ private:
+  Result<void, Fault> start() {
+    if (auto opened = connection_.open(); !opened) {
+      return opened;
+    }
+    connection_.query(kSetUpSession, {std::to_string(timeout_seconds_) + "s"});
+    if (auto reply = connection_.demand("set up the session"); !reply) {
+      return fail(reply.error());
+    }
+    const auto position = positions_.take_over();
+    if (!position) {
+      return fail(position.error());
+    }
+    position_ = *position;
+    return statement_.prepare();
+  }
+
+  void take_messages() {
+    while (waiting_.size() < batch_max_) {
+      const Outgoing* message = port_.next();
+      if (message == nullptr) {
+        return;
+      }
+      if (position_.covers(*message)) {
+        port_.delivered(*message);
+      } else {
+        waiting_.push_back(message);
+      }
+    }
+  }
+
+  [[nodiscard]] Batch next_batch() const {
+    std::size_t count = 0;
+    std::size_t bytes = 0;
+    for (const Outgoing* message : waiting_) {
+      if (count == limit_ || bytes >= kBatchBytesMax || statement_.objection_to(*message)) {
+        break;
+      }
+      ++count;
+      bytes += message->publish.topic.text().size() + message->publish.payload.size();
+    }
+    return Batch(waiting_).first(count);
+  }
+
+  void reject_unfit() {
+    std::size_t count = 0;
+    for (const Outgoing* message : waiting_) {
+      const auto objection = statement_.objection_to(*message);
+      if (!objection) {
+        break;
+      }
+      port_.reject(*message, *objection);
+      ++count;
+    }
+    forget(count);
+  }
+
+  Result<void, Fault> write(Batch batch) {
+    Position next = position_;
+    for (const Outgoing* message : batch) {
+      next.pass(*message);
+    }
+    connection_.query("begin");
+    positions_.move(position_, next);
+    statement_.execute(batch);
+    connection_.query("commit");
+    const auto reply = connection_.exchange();
+    if (reply && reply->error) {
+      return recover(batch, *reply);
+    }
+    for (const Outgoing* message : batch) {
+      // If the outcome is unknown, no position will tell whether QoS 0 was written.
+      if (reply || message->sequence == 0) {
+        port_.delivered(*message);
+      }
+    }
+    if (!reply) {
+      return fail(reply.error());
+    }
+    position_ = next;
+    forget(batch.size());
+    limit_ = std::min(2 * limit_, batch_max_);
+    report_ready();
+    return {};
+  }
+
+  Result<void, Fault> recover(Batch batch, const Reply& reply) {
+    constexpr std::size_t kCommandsBeforeRows = 2;
+    if (reply.succeeded < kCommandsBeforeRows) {
+      return fail(Positions::fault_of(*reply.error));
+    }
+    if (!reply.error->is_about_message()) {
+      return fail(reply.error->without_data());
+    }
+    connection_.query("rollback");
+    if (auto undone = connection_.demand("roll back"); !undone) {
+      return fail(undone.error());
+    }
+    if (batch.size() > 1) {
+      limit_ = batch.size() / 2;
+    } else {
+      port_.reject(*batch.front(), reply.error->without_data().text);
+      forget(1);
+    }
+    return {};
+  }
+
+  void forget(std::size_t count) {
+    waiting_.erase(waiting_.begin(), waiting_.begin() + static_cast<std::ptrdiff_t>(count));
+  }
+
+  // If a message waits at the start, its outcome decides, so that a fault does not look mended.
+  void report_ready() {
+    if (!std::exchange(is_ready_, true)) {
+      port_.ready();
+    }
+  }
+
+  Connection& connection_;
+  connector::Port& port_;
+  Positions positions_;
+  Statement statement_;
+  std::uint32_t timeout_seconds_;
+  std::size_t batch_max_;
+  std::size_t limit_;  // A rejected batch halves this, and a written one doubles it.
+  Position position_;
+  std::vector<const Outgoing*> waiting_;
+  bool is_ready_ = false;
+};
+
+}  // namespace
+
+Result<void, Fault> attempt(const connector::Definition& definition, connector::Port& port) {
+  Connection connection(definition, port);
+  Fault fault = Writer(definition, connection, port).run();
+  if (connection.is_stopped()) {
+    return {};
+  }
+  return fail(std::move(fault));
+}
+
+}  // namespace godwit::postgresql

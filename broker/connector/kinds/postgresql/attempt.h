@@ -1,0 +1,13 @@
+// Writes the messages of a connector to PostgreSQL, in order and exactly once.
+// Thread: the connector's.
+#pragma once
+
+#include "broker/connector/port.h"
+
+namespace godwit::postgresql {
+
+// This is a connector::Attempt.
+Result<void, connector::Fault> attempt(const connector::Definition& definition,
+                                       connector::Port& port);
+
+}  // namespace godwit::postgresql

@@ -1,0 +1,274 @@
+#include "broker/connector/kinds/postgresql/connection.h"
+
+#include <fmt/format.h>
+#include <libpq-fe.h>
+#include <linux/tcp.h>
+#include <netinet/in.h>
+#include <sys/socket.h>
+
+#include <utility>
+
+#include "base/check.h"
+#include "broker/connector/kinds/postgresql/lookup.h"
+#include "broker/connector/kinds/postgresql/settings.h"
+
+namespace godwit::postgresql {
+namespace {
+
+using connector::Fault;
+
+// libpq keeps a whole answer in memory and has no limit for it, so the kernel's count is used.
+std::uint64_t received_bytes(const PGconn* handle) {
+  tcp_info info{};
+  socklen_t size = sizeof(info);
+  return getsockopt(PQsocket(handle), IPPROTO_TCP, TCP_INFO, &info, &size) == 0
+             ? info.tcpi_bytes_received
+             : 0;
+}
+
+ServerError error_of(const PGresult* result) {
+  const auto field = [&](int code) {
+    const char* text = PQresultErrorField(result, code);
+    return std::string(text == nullptr ? "" : text);
+  };
+  ServerError error{field(PG_DIAG_SQLSTATE), field(PG_DIAG_MESSAGE_PRIMARY)};
+  error.is_in_parameter = field(PG_DIAG_CONTEXT).starts_with("unnamed portal parameter $");
+  for (const auto& [code, word] :
+       {std::pair(PG_DIAG_TABLE_NAME, "table"), std::pair(PG_DIAG_COLUMN_NAME, "column"),
+        std::pair(PG_DIAG_CONSTRAINT_NAME, "constraint")}) {
+    if (const std::string name = field(code); !name.empty()) {
+      error.place += fmt::format(", {} {}", word, name);
+    }
+  }
+  return error;
+}
+
+void add_success(const PGresult* result, Reply& reply) {
+  ++reply.succeeded;
+  for (int i = 0; i < PQnparams(result); ++i) {
+    reply.types.push_back(PQparamtype(result, i));
+  }
+  if (PQntuples(result) > 0) {
+    reply.row.clear();
+    for (int i = 0; i < PQnfields(result); ++i) {
+      reply.row.emplace_back(PQgetvalue(result, 0, i));
+    }
+  }
+}
+
+}  // namespace
+
+Values::Values(std::initializer_list<std::string_view> texts) {
+  for (const std::string_view text : texts) {
+    add(text, false);
+  }
+}
+
+void Values::add(std::optional<std::string_view> value, bool is_binary) {
+  lengths_.push_back(value ? static_cast<int>(value->size()) : -1);
+  formats_.push_back(is_binary ? 1 : 0);
+  if (value) {
+    bytes_.append(*value).push_back('\0');
+  }
+}
+
+std::vector<const char*> Values::pointers() const {
+  std::vector<const char*> all;
+  all.reserve(lengths_.size());
+  const char* at = bytes_.data();
+  for (const int length : lengths_) {
+    all.push_back(length < 0 ? nullptr : at);
+    at += length + 1;
+  }
+  return all;
+}
+
+Connection::Connection(const connector::Definition& definition, connector::Port& port)
+    : definition_(definition), port_(port), handle_(nullptr, PQfinish) {}
+
+Result<void, Fault> Connection::open() {
+  const auto url = connector::parse_url(definition_.url);
+  if (!url) {
+    return fail(Fault{"url " + url.error().text, true});
+  }
+  host_ = url->endpoint.text();
+  const auto settings = settings_of(definition_, *url, port_);
+  if (!settings) {
+    return fail(settings.error());
+  }
+  auto lookup = look_up(url->endpoint.host);
+  while (lookup.wait_for(std::chrono::milliseconds(10)) != std::future_status::ready) {
+    is_stopped_ = !port_.wait(port_.now());
+    if (is_stopped_) {
+      return fail(Fault{});
+    }
+  }
+  const auto addresses = lookup.get();
+  if (!addresses) {
+    return fail(Fault{fmt::format("cannot connect to {}: {}", host_, addresses.error().text)});
+  }
+  Result<void, Fault> outcome = fail(Fault{host_ + " has no address"});
+  for (const std::string& address : *addresses) {
+    outcome = connect(fmt::format("{} hostaddr={}", *settings, address));
+    if (outcome || outcome.error().is_lasting || is_stopped_) {
+      break;
+    }
+  }
+  return outcome;
+}
+
+Result<void, Fault> Connection::connect(const std::string& settings) {
+  handle_.reset(PQconnectStart(settings.c_str()));
+  PGconn* handle = handle_.get();
+  CHECK(handle != nullptr);
+  PQsetErrorVerbosity(handle, PQERRORS_VERBOSE);
+  // Notices may quote payloads, and would go to the standard error.
+  const PQnoticeProcessor ignore = [](void* /*state*/, const char* /*text*/) {};
+  PQsetNoticeProcessor(handle, ignore, nullptr);
+  begin_round();
+  for (auto step = PGRES_POLLING_WRITING; step != PGRES_POLLING_OK;) {
+    if (step == PGRES_POLLING_FAILED || PQstatus(handle) == CONNECTION_BAD) {
+      return fail(connect_fault(PQerrorMessage(handle)));
+    }
+    const auto events = wait(step == PGRES_POLLING_READING ? POLLIN : POLLOUT);
+    if (!events) {
+      return fail(events.error());
+    }
+    step = *events == 0 ? step : PQconnectPoll(handle);
+  }
+  is_broken_ = PQsetnonblocking(handle, 1) != 0 || PQenterPipelineMode(handle) == 0;
+  return {};
+}
+
+void Connection::query(const std::string& text, const Values& values) {
+  is_broken_ = is_broken_ || PQsendQueryParams(handle_.get(), text.c_str(),
+                                               static_cast<int>(values.lengths_.size()), nullptr,
+                                               values.pointers().data(), values.lengths_.data(),
+                                               values.formats_.data(), 0) == 0;
+}
+
+void Connection::prepare(const std::string& name, const std::string& text,
+                         std::span<const TypeId> types) {
+  is_broken_ = is_broken_ || PQsendPrepare(handle_.get(), name.c_str(), text.c_str(),
+                                           static_cast<int>(types.size()), types.data()) == 0;
+}
+
+void Connection::describe(const std::string& name) {
+  is_broken_ = is_broken_ || PQsendDescribePrepared(handle_.get(), name.c_str()) == 0;
+}
+
+void Connection::execute(const std::string& name, const Values& values) {
+  value_bytes_ += values.bytes_.size();
+  is_broken_ = is_broken_ || PQsendQueryPrepared(handle_.get(), name.c_str(),
+                                                 static_cast<int>(values.lengths_.size()),
+                                                 values.pointers().data(), values.lengths_.data(),
+                                                 values.formats_.data(), 0) == 0;
+}
+
+Result<Reply, Fault> Connection::exchange() {
+  PGconn* handle = handle_.get();
+  begin_round();
+  is_broken_ = is_broken_ || PQpipelineSync(handle) == 0;
+  Reply reply;
+  // The port is served at least once, however fast the server is.
+  for (short awaited = POLLIN | POLLOUT; !is_broken_;) {
+    const auto events = wait(awaited);
+    if (!events) {
+      return fail(events.error());
+    }
+    if (*events == 0) {
+      continue;
+    }
+    const int unsent = PQconsumeInput(handle) == 0 ? -1 : PQflush(handle);
+    if (collect(reply)) {
+      return reply;
+    }
+    is_broken_ = is_broken_ || unsent < 0;
+    awaited = unsent > 0 ? POLLIN | POLLOUT : POLLIN;
+  }
+  return fail(Fault{fmt::format("the connection to {} is lost{}", host_,
+                                reply.error ? "; " + reply.error->without_data().text : "")});
+}
+
+bool Connection::collect(Reply& reply) {
+  PGconn* handle = handle_.get();
+  while (PGnotify* notification = PQnotifies(handle)) {
+    PQfreemem(notification);
+  }
+  // One null ends each command. A second means that libpq expects nothing more.
+  for (int nulls = 0; !is_broken_ && PQisBusy(handle) == 0;) {
+    const std::unique_ptr<PGresult, void (*)(PGresult*)> result(PQgetResult(handle), PQclear);
+    if (result == nullptr) {
+      is_broken_ = ++nulls > 1;
+      continue;
+    }
+    nulls = 0;
+    switch (PQresultStatus(result.get())) {
+      case PGRES_PIPELINE_SYNC:
+        return true;
+      case PGRES_PIPELINE_ABORTED:
+        break;
+      case PGRES_COMMAND_OK:
+      case PGRES_TUPLES_OK:
+        add_success(result.get(), reply);
+        break;
+      default:
+        // An error without a state is libpq's own, and says nothing about the transaction.
+        is_broken_ = PQresultErrorField(result.get(), PG_DIAG_SQLSTATE) == nullptr;
+        if (!is_broken_ && !reply.error) {
+          reply.error = error_of(result.get());
+        }
+    }
+  }
+  return false;
+}
+
+Result<Reply, Fault> Connection::demand(std::string_view doing) {
+  auto reply = exchange();
+  if (reply && reply->error) {
+    return fail(reply->error->quoted(doing));
+  }
+  return reply;
+}
+
+Result<void, Fault> Connection::idle() {
+  pollfd socket{.fd = PQsocket(handle_.get()), .events = POLLIN, .revents = 0};
+  is_stopped_ = !port_.wait(deadline_, {&socket, 1});
+  if (is_stopped_) {
+    return fail(Fault{});
+  }
+  if (socket.revents != 0 || port_.now() >= deadline_) {
+    query("select");
+    if (auto reply = demand("reach the database"); !reply) {
+      return fail(reply.error());
+    }
+  }
+  return {};
+}
+
+void Connection::begin_round() {
+  deadline_ = port_.now() + std::chrono::seconds(definition_.timeout_seconds);
+  received_bytes_max_ =
+      received_bytes(handle_.get()) + kAnswerBytesMax + kEchoesMax * std::exchange(value_bytes_, 0);
+}
+
+Result<short, Fault> Connection::wait(short events) {
+  if (port_.now() >= deadline_) {
+    return fail(
+        Fault{fmt::format("{} does not answer within {} s", host_, definition_.timeout_seconds)});
+  }
+  pollfd socket{.fd = PQsocket(handle_.get()), .events = events, .revents = 0};
+  is_stopped_ = !port_.wait(deadline_, {&socket, 1});
+  if (is_stopped_) {
+    return fail(Fault{});
+  }
+  if ((socket.revents & POLLIN) != 0 && received_bytes(handle_.get()) > received_bytes_max_) {
+    return fail(Fault{fmt::format("{} answers with more than {} MiB; the statement need not return "
+                                  "anything",
+                                  host_, kAnswerBytesMax >> 20U),
+                      true});
+  }
+  return socket.revents;
+}
+
+}  // namespace godwit::postgresql

@@ -1,0 +1,27 @@
+// Decides what an error of PostgreSQL means. The code is pure.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "broker/connector/port.h"
+
+namespace godwit::postgresql {
+
+struct ServerError {
+  std::string state;         // This is the SQLSTATE.
+  std::string message = {};  // It may quote a payload.
+  std::string place = {};    // Such as ", table readings, column value".
+  bool is_in_parameter = false;
+
+  // Says whether the values of a message are the cause, if the user's statement has failed.
+  [[nodiscard]] bool is_about_message() const;
+  // Quotes the server, so it is only for commands that were given no message.
+  [[nodiscard]] connector::Fault quoted(std::string_view doing) const;
+  [[nodiscard]] connector::Fault without_data() const;
+};
+
+// Takes the verbose text of libpq, which offers no SQLSTATE for a failed login.
+[[nodiscard]] connector::Fault connect_fault(std::string_view text);
+
+}  // namespace godwit::postgresql

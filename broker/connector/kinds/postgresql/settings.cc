@@ -1,0 +1,119 @@
+#include "broker/connector/kinds/postgresql/settings.h"
+
+#include <fmt/format.h>
+#include <libpq-fe.h>
+
+#include <cstdlib>
+#include <map>
+#include <memory>
+
+#include "base/check.h"
+#include "base/encoding/percent.h"
+
+namespace godwit::postgresql {
+namespace {
+
+using connector::Fault;
+using Settings = std::map<std::string, std::string>;
+
+// For an empty path libpq would look into the home folder.
+constexpr const char* kNoFile = "/dev/null/none";
+
+bool is_in_environment(const char* name) {
+  return std::getenv(name) != nullptr;  // NOLINT(concurrency-mt-unsafe): nothing sets a variable.
+}
+
+Result<void, Fault> mask_environment(Settings& settings) {
+  for (const char* name : {"PGSERVICE", "PGTZ", "PGDATESTYLE"}) {
+    if (is_in_environment(name)) {
+      return fail(Fault{fmt::format("libpq would obey {}; start the node without it", name), true});
+    }
+  }
+  const std::unique_ptr<PQconninfoOption, void (*)(PQconninfoOption*)> options(
+      PQconninfoParse("", nullptr), PQconninfoFree);
+  CHECK(options != nullptr);
+  for (const PQconninfoOption* option = options.get(); option->keyword != nullptr; ++option) {
+    if (option->envvar != nullptr && is_in_environment(option->envvar)) {
+      settings.emplace(option->keyword, option->compiled == nullptr ? "" : option->compiled);
+    }
+  }
+  return {};
+}
+
+Result<void, Fault> add_tls(const connector::Definition& definition, std::string_view query,
+                            Settings& settings) {
+  constexpr std::string_view kKey = "sslmode=";
+  if (!query.empty() && !query.starts_with(kKey)) {
+    return fail(Fault{"url may have only ?sslmode=", true});
+  }
+  std::string mode(query.empty() ? "prefer" : query.substr(kKey.size()));
+  std::string authorities = kNoFile;
+  if (!definition.ca_file.empty()) {
+    mode = "verify-full";
+    authorities = definition.ca_file;
+  } else if (mode.starts_with("verify-")) {
+    mode = "verify-full";  // Anybody can get some certificate from a public authority.
+    authorities = PQlibVersion() >= 160000 ? "system" : "/etc/ssl/certs/ca-certificates.crt";
+  }
+  settings["sslmode"] = mode;
+  settings["sslrootcert"] = authorities;
+  settings["sslcert"] = definition.certificate_file.empty() ? kNoFile : definition.certificate_file;
+  settings["sslkey"] = definition.key_file.empty() ? kNoFile : definition.key_file;
+  settings["sslcrl"] = kNoFile;
+  settings["sslpassword"] = "none";  // Otherwise OpenSSL asks at the terminal.
+  settings["gssencmode"] = "disable";
+  return {};
+}
+
+Result<std::string, Fault> text_of(const Settings& settings) {
+  std::string text;
+  for (const auto& [name, value] : settings) {
+    text.append(name).append("='");
+    for (const char one : value) {
+      if (one == '\0') {
+        return fail(Fault{fmt::format("the {} must not hold a NUL", name), true});
+      }
+      text.append(one == '\'' || one == '\\' ? "\\" : "").push_back(one);
+    }
+    text += "' ";
+  }
+  return text;
+}
+
+}  // namespace
+
+Result<std::string, Fault> settings_of(const connector::Definition& definition,
+                                       const connector::Url& url, connector::Port& port) {
+  const auto database = percent_decoded(url.path.empty() ? "" : url.path.substr(1));
+  if (!database) {
+    return fail(Fault{"url has a wrong %XX in its database", true});
+  }
+  const std::string& user = definition.user.empty() ? url.user : definition.user;
+  Settings settings = {
+      {"host", url.endpoint.host},
+      {"port", std::to_string(url.endpoint.port)},
+      {"dbname", *database},
+      {"user", user.empty() ? "godwit" : user},
+      {"passfile", kNoFile},
+      {"client_encoding", "UTF8"},
+      {"target_session_attrs", "read-write"},
+      // By this name the next owner finds the session. The server keeps 63 bytes of it.
+      {"application_name",
+       fmt::format("godwit {} {:.39}", port.is_trial() ? "test" : port.life(), definition.name)}};
+  if (!definition.password_file.empty()) {
+    auto password = port.secret(definition.password_file);
+    if (!password) {
+      return password;
+    }
+    settings["password"] = std::move(*password);
+  }
+  if (auto added = add_tls(definition, url.query, settings); !added) {
+    return fail(added.error());
+  }
+  if (auto masked = mask_environment(settings); !masked) {
+    return fail(masked.error());
+  }
+  return text_of(settings);
+}
+
+}  // namespace godwit::postgresql

@@ -1,0 +1,135 @@
+#include "broker/connector/kinds/postgresql/statement.h"
+
+#include <fmt/format.h>
+
+#include "broker/connector/kinds/postgresql/plain_insert.h"
+#include "broker/mqtt/text/utf8.h"
+
+namespace godwit::postgresql {
+namespace {
+
+using connector::Fault;
+
+constexpr std::size_t kManyRows[] = {100, 10};
+constexpr std::size_t kProtocolParametersMax = 65'535;
+
+// These are bytea and its domains, with a blank on both sides of each.
+constexpr const char* kByteaTypes = R"(
+select ' ' || string_agg(oid::text, ' ') || ' ' from pg_type where typsend = 'byteasend'::regproc)";
+
+// Rules, policies and all triggers but BEFORE ROW could notice that rows come together.
+// The bits 1, 2 and 4 of tgtype mean ROW, BEFORE and INSERT.
+constexpr const char* kIsPlainTable = R"(
+select bool_and(relkind in ('r', 'p') and not relhasrules and not relrowsecurity and not exists (
+  select from pg_trigger where tgrelid = c.oid and not tgisinternal and tgtype & 7 in (4, 5, 6)))
+from pg_class c
+where oid = $1::regclass or oid in (select relid from pg_partition_tree($1::regclass)))";
+
+std::string statement_name(std::size_t rows) { return fmt::format("rows_{}", rows); }
+
+}  // namespace
+
+Result<void, Fault> Statement::prepare() {
+  connection_.prepare(statement_name(1), definition_.statement);
+  connection_.describe(statement_name(1));
+  connection_.query(kByteaTypes);
+  const auto description = connection_.demand("prepare the statement");
+  if (!description) {
+    return fail(description.error());
+  }
+  if (auto read = read_parameters(*description); !read) {
+    return read;
+  }
+  if (auto checked = check_without_running(); !checked) {
+    return checked;
+  }
+  return prepare_many_rows(description->types);
+}
+
+Result<void, Fault> Statement::read_parameters(const Reply& description) {
+  if (description.types.size() != definition_.parameters.size()) {
+    return fail(Fault{fmt::format("the statement takes {} parameters, but `parameters` has {}",
+                                  description.types.size(), definition_.parameters.size()),
+                      true});
+  }
+  // This also keeps out COMMIT and ROLLBACK, which would part the rows from their position.
+  if (description.types.empty()) {
+    return fail(Fault{"the statement must take a parameter, such as $1", true});
+  }
+  const std::string byteas = description.row.empty() ? "" : description.row.front();
+  for (std::size_t i = 0; i < description.types.size(); ++i) {
+    const auto field = connector::parse_field(definition_.parameters[i]);
+    if (!field) {
+      return fail(Fault{"a parameter " + field.error().text, true});
+    }
+    const bool is_bytea =
+        byteas.find(fmt::format(" {} ", description.types[i])) != std::string::npos;
+    needs_text_payload_ |= field->part == connector::Field::Part::kPayload && !is_bytea;
+    parameters_.push_back({*field, is_bytea});
+  }
+  return {};
+}
+
+// Preparing checks no permission, but EXPLAIN does. Its other errors may be due to the NULLs.
+Result<void, Fault> Statement::check_without_running() {
+  const std::vector<std::string_view> nulls(parameters_.size(), "null");
+  connection_.query(
+      fmt::format("explain execute {}({})", statement_name(1), fmt::join(nulls, ",")));
+  const auto reply = connection_.exchange();
+  if (!reply) {
+    return fail(reply.error());
+  }
+  if (reply->error && (reply->error->state == "42501" || reply->error->state == "42P10")) {
+    return fail(reply->error->quoted("run the statement"));
+  }
+  return {};
+}
+
+Result<void, Fault> Statement::prepare_many_rows(const std::vector<TypeId>& types) {
+  const auto insert = as_plain_insert(definition_.statement);
+  if (!insert || types.size() * kManyRows[0] > kProtocolParametersMax) {
+    return {};
+  }
+  for (const std::size_t rows : kManyRows) {
+    std::vector<TypeId> all;
+    for (std::size_t i = 0; i < rows; ++i) {
+      all.insert(all.end(), types.begin(), types.end());
+    }
+    connection_.prepare(statement_name(rows), insert->repeated(rows, types.size()), all);
+  }
+  connection_.query(kIsPlainTable, {insert->table});
+  const auto reply = connection_.exchange();
+  if (!reply) {
+    return fail(reply.error());
+  }
+  if (!reply->error && reply->row.size() == 1 && reply->row.front() == "t") {
+    row_counts_.insert(row_counts_.begin(), std::begin(kManyRows), std::end(kManyRows));
+  }
+  return {};
+}
+
+// libpq would cut a text at its first NUL. All fields but the payload are valid texts of MQTT.
+std::optional<std::string_view> Statement::objection_to(const connector::Outgoing& message) const {
+  if (needs_text_payload_ && mqtt::find_invalid_utf8(as_text(message.publish.payload))) {
+    return "the payload has a NUL or is not UTF-8, so only a parameter of type bytea can take it";
+  }
+  return std::nullopt;
+}
+
+void Statement::execute(Batch batch) {
+  std::string scratch;
+  for (const std::size_t rows : row_counts_) {
+    const std::string name = statement_name(rows);
+    for (; batch.size() >= rows; batch = batch.subspan(rows)) {
+      Values values;
+      for (const connector::Outgoing* message : batch.first(rows)) {
+        for (const Parameter& parameter : parameters_) {
+          values.add(connector::value_of(parameter.field, *message, scratch), parameter.is_bytea);
+        }
+      }
+      connection_.execute(name, values);
+    }
+  }
+}
+
+}  // namespace godwit::postgresql
