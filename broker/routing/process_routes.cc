@@ -41,6 +41,7 @@ ProcessRoutes::Writing::~Writing() {
   const std::size_t size = written.bytes();
   routes_->version_.store(written.version(), std::memory_order_release);
   routes_->is_empty_.store(written.empty(), std::memory_order_release);
+  routes_->has_full_queues_.store(written.has_full_queues(), std::memory_order_release);
   routes_->bytes_.store(size, std::memory_order_relaxed);
   routes_->bytes_per_reader_.store(size / routes_->readers_.size(), std::memory_order_relaxed);
   if (routes_->readers_.size() > 1) {
@@ -61,6 +62,12 @@ void ProcessRoutes::lookup(ThreadIndex reader, TenantId tenant, mqtt::TopicName 
     lock.lock();
   }
   its.own.search(tenant, topic, out);
+}
+
+bool ProcessRoutes::has_route(ThreadIndex reader, TenantId tenant, mqtt::TopicName topic) const {
+  std::vector<Destination> found;
+  lookup(reader, tenant, topic, found);
+  return !found.empty();
 }
 
 }  // namespace godwit::routing

@@ -42,6 +42,12 @@ class ProcessRoutes {
   void lookup(ThreadIndex reader, TenantId tenant, mqtt::TopicName topic,
               std::vector<Destination>& out) const;
 
+  // Says whether a full queue refuses the messages of this topic. Thread: that of `reader`.
+  [[nodiscard]] bool is_refused(ThreadIndex reader, TenantId tenant, mqtt::TopicName topic) const {
+    return has_full_queues_.load(std::memory_order_acquire) &&
+           has_route(reader, full_queues_of(tenant), topic);
+  }
+
   // Any thread may call these.
   [[nodiscard]] bool empty() const { return is_empty_.load(std::memory_order_acquire); }
   [[nodiscard]] std::size_t bytes() const { return bytes_.load(std::memory_order_relaxed); }
@@ -52,11 +58,14 @@ class ProcessRoutes {
  private:
   struct Reader;
 
+  [[nodiscard]] bool has_route(ThreadIndex reader, TenantId tenant, mqtt::TopicName topic) const;
+
   RouteTable table_;
   std::vector<std::unique_ptr<Reader>> readers_;
   // These describe the table at the end of the last Writing.
   std::atomic<std::uint64_t> version_ = 0;
   std::atomic<bool> is_empty_ = true;
+  std::atomic<bool> has_full_queues_ = false;
   std::atomic<std::size_t> bytes_ = 0;
   std::atomic<std::size_t> bytes_per_reader_ = 0;
 };

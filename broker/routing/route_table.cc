@@ -65,6 +65,9 @@ class RouteTable::State {
     }
     ++version_;
     ++slots_[number].filters;
+    if (is_of_full_queues(tenant)) {
+      ++full_[number];
+    }
     return true;
   }
 
@@ -75,6 +78,9 @@ class RouteTable::State {
       return false;
     }
     ++version_;
+    if (is_of_full_queues(tenant) && --full_[known->second] == 0) {
+      full_.erase(known->second);
+    }
     if (--slots_[known->second].filters == 0) {
       release(known);
     }
@@ -87,6 +93,7 @@ class RouteTable::State {
       const Number number = at->second;
       prints_.remove_all(number, std::exchange(slots_[number].filters, 0));
       others_.erase_all(number);
+      full_.erase(number);
       for (Used& used : shapes_) {
         used.filters.erase(number);
       }
@@ -121,6 +128,7 @@ class RouteTable::State {
   }
 
   [[nodiscard]] bool empty() const { return numbers_.empty(); }
+  [[nodiscard]] bool has_full_queues() const { return !full_.empty(); }
   [[nodiscard]] std::size_t bytes() const { return prints_.bytes() + others_.bytes(); }
   [[nodiscard]] std::uint64_t version() const { return version_; }
   [[nodiscard]] const HashKey& key() const { return key_; }
@@ -274,6 +282,7 @@ class RouteTable::State {
   Numbers numbers_;
   std::vector<Slot> slots_;
   std::vector<Number> free_;
+  std::map<Number, std::size_t> full_;  // So many filters of a slot are those of full queues.
   std::uint64_t version_ = 0;
 };
 
@@ -311,6 +320,7 @@ void RouteTable::lookup(TenantId tenant, mqtt::TopicName topic,
   state_->lookup(tenant, topic, out);
 }
 bool RouteTable::empty() const { return state_->empty(); }
+bool RouteTable::has_full_queues() const { return state_->has_full_queues(); }
 std::size_t RouteTable::bytes() const { return state_->bytes(); }
 std::uint64_t RouteTable::version() const { return state_->version(); }
 

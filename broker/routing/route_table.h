@@ -51,6 +51,15 @@ struct Destination {
   friend bool operator==(const Destination&, const Destination&) = default;
 };
 
+// The filters of full queues are routes of a second tenant, so they reach every node as routes do.
+// The two highest bits of that tenant are 01, which no other has.
+[[nodiscard]] constexpr TenantId full_queues_of(TenantId tenant) {
+  return TenantId(tenant.value() | 1U << 30U);
+}
+[[nodiscard]] constexpr bool is_of_full_queues(TenantId tenant) {
+  return tenant.value() >> 30U == 1;
+}
+
 class RouteTable {
   class State;
   struct Scratch;
@@ -96,6 +105,7 @@ class RouteTable {
 
   // Returns true if the table has no destination; the hot path then skips the lookup.
   [[nodiscard]] bool empty() const;
+  [[nodiscard]] bool has_full_queues() const;
   // Returns the approximate memory use.
   [[nodiscard]] std::size_t bytes() const;
   // The version rises whenever the result of a lookup may change.

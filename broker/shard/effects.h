@@ -96,6 +96,8 @@ struct Effects {
   std::vector<Delivery> deliveries;
   Dropped dropped;
   std::uint64_t returned = 0;  // Messages that came straight to a member and went to its group.
+  std::uint64_t dead_letters = 0;
+  std::uint64_t dead_letters_lost = 0;  // They could not be made, or a queue had no room for them.
   std::uint64_t sessions_expired = 0;
   std::uint64_t sessions_abandoned = 0;  // Sessions ended because their user cannot log in.
   bool wants_deliveries = true;          // A follower sends none. `clear` keeps this.
@@ -107,6 +109,8 @@ struct Effects {
     deliveries.clear();
     dropped = {};
     returned = 0;
+    dead_letters = 0;
+    dead_letters_lost = 0;
     sessions_expired = 0;
     sessions_abandoned = 0;
   }

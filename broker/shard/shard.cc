@@ -43,10 +43,11 @@ Shard::Shard(const ShardSetup& setup, const storage::Reader& reader)
       payloads_(keys_, reader_, writer_),
       bodies_(keys_, reader_, writer_, payloads_, setup.bodies),
       sessions_(setup.hash_key, keys_, reader_, writer_),
-      delivery_(keys_, sessions_, bodies_, writer_),
       lanes_(keys_, reader_, writer_),
       outboxes_(keys_, reader_, writer_, payloads_),
-      wills_(keys_, reader_, writer_),
+      wills_(keys_, reader_, writer_, payloads_),
+      letters_(counters_, sessions_, bodies_, wills_, outboxes_),
+      delivery_(keys_, sessions_, bodies_, writer_, letters_),
       retained_sweep_(keys_, reader_, writer_, payloads_) {}
 
 Result<void, ApplyError> Shard::load() {
@@ -62,6 +63,7 @@ Result<void, ApplyError> Shard::load() {
   payloads_.load();
   sessions_.for_each([&](DurableSession& session) {
     session.awaits_wills = wills_.has_any_of(session.row.tenant, session.row.client_id);
+    letters_.load(session);
     if (!session.row.formers.empty()) {
       taken_over_.insert(session.number);
     }
@@ -109,14 +111,7 @@ Result<void, ApplyError> Shard::apply(std::uint64_t index, ByteView bytes, Effec
     }
   }
   tell_finished(false);
-  sessions_.take_back(
-      setup_.take_back_max,
-      [this](const DurableSession& session, const records::QueuedMessage& message, bool in_flight) {
-        if (!message.of_group) {
-          delivery_.trace_drop(session, message, "session_ended");
-        }
-        effects_->dropped.session_ended += let_go(message, in_flight) ? 0 : 1;
-      });
+  drop_slice();
   // Follow-up work goes to the log now: memory is lost on restart, and the chain may be long.
   tell_crowding();
   for (const records::QueuedMessage& unwanted : delivery_.take_unwanted()) {
@@ -130,6 +125,27 @@ Result<void, ApplyError> Shard::apply(std::uint64_t index, ByteView bytes, Effec
     return fail(ApplyError{reader_.error().empty() ? error_ : reader_.error()});
   }
   return {};
+}
+
+void Shard::drop_slice() {
+  while (DurableSession* session = letters_.take_stalled()) {
+    if (session->deliverable()) {
+      delivery_.fill(*session);
+    }
+  }
+  const Sessions::LetGo drop = [this](DurableSession& session,
+                                      const records::QueuedMessage& message, bool in_flight) {
+    if (!message.of_group) {
+      delivery_.trace_drop(session, message, "session_ended");
+      letters_.note_drop(session, message, "session_ended", *effects_);
+    }
+    effects_->dropped.session_ended += let_go(message, in_flight) ? 0 : 1;
+  };
+  sessions_.take_back(false, setup_.take_back_max, drop);
+  std::size_t left = setup_.take_back_max;
+  while (left > 0 && !letters_.is_busy() && sessions_.take_back(true, 1, drop)) {
+    --left;
+  }
 }
 
 void Shard::begin_entry(ShardTime time, std::size_t entry_bytes) {
@@ -156,7 +172,8 @@ void Shard::begin_entry(ShardTime time, std::size_t entry_bytes) {
 }
 
 std::optional<ShardTime> Shard::next_deadline() const {
-  if (sessions_.has_ended() || !lanes_.lost().empty()) {
+  if (sessions_.has_ended() || (sessions_.has_ended(true) && !letters_.is_busy()) ||
+      !lanes_.lost().empty()) {
     return counters_.time;
   }
   std::optional<ShardTime> next = wills_.next_due();

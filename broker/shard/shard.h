@@ -52,6 +52,9 @@ struct ApplyError {
 
 // Says whether a shared group may give messages to this member.
 [[nodiscard]] records::MemberReport::Kind standing_of(const DurableSession& session);
+// On a single node, tells the homes of a session's groups whether its queue has room. The event
+// reaches them through the session's front.
+void tell_room(const DurableSession& session, const ShardSetup& setup, Effects& effects);
 // Records a live message that arrives while retained messages are read for the session. The older
 // retained message of its topic is then skipped.
 void note_live(const records::MessageRecord& message, DurableSession& session);
@@ -124,6 +127,7 @@ class Shard {
   void operator()(const records::GroupAssign& assign);
   void operator()(const records::Purge& purge);
   void operator()(const records::Enrolment& enrolment);
+  void operator()(const records::Requeue& requeue);
 
   void begin_entry(records::ShardTime time, std::size_t entry_bytes);
   // Makes the connection of `open` the owner of the session.
@@ -142,10 +146,8 @@ class Shard {
   void will_arrived(records::WillNumber number);
   // Ends a session, which must have no former owners left (P-9).
   void end_session(DurableSession& session);
-  // Reports the route of a subscription that was made, changed or removed, if the route changes.
-  void tell_route(const DurableSession& session, std::string_view filter,
-                  const std::optional<records::SubscriptionRecord>& before,
-                  const std::optional<records::SubscriptionRecord>& after);
+  // Drops a slice of the messages of stalled sessions and of ended ones.
+  void drop_slice();
   // Tells a shared group that a subscription to it was made, changed or removed.
   void change_member(const DurableSession& session, std::string_view filter,
                      const std::optional<records::SubscriptionRecord>& before,
@@ -207,9 +209,6 @@ class Shard {
   // Informs the groups of each session whose queue has become full or is empty again, or whose
   // straight messages have begun to count.
   void tell_crowding();
-  // On a single node, tells the homes of a session's groups whether its queue has room. The event
-  // reaches them through the session's front.
-  void tell_room(const DurableSession& session);
   void tell_group(const DurableSession& session, std::string_view filter,
                   const records::SubscriptionRecord& options, records::MemberReport news,
                   bool later = false);
@@ -243,10 +242,11 @@ class Shard {
   PayloadUses payloads_;
   Bodies bodies_;
   Sessions sessions_;
-  SessionDelivery delivery_;
   Lanes lanes_;
   Outboxes outboxes_;
   Wills wills_;
+  DeadLetters letters_;
+  SessionDelivery delivery_;
   RetainedSweep retained_sweep_;
   std::set<std::pair<records::ShardTime, records::SessionNumber>> expiries_;
   std::set<records::SessionNumber> taken_over_;  // The sessions that have former owners.

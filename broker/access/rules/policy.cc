@@ -11,6 +11,7 @@
 
 #include "broker/access/rules/rule.h"
 #include "broker/access/rules/rule_parser.h"
+#include "broker/mqtt/text/connector_names.h"
 
 namespace godwit::access {
 
@@ -196,6 +197,74 @@ struct Verdicts {
   }
 };
 
+template <class Rules>
+bool rules_allow(const Rules& rules, const Subject& subject, Action action, mqtt::TopicName topic) {
+  if (rules.everything_allowed) {
+    return true;
+  }
+  Concerned concerned(rules, subject, action);
+  while (const Rule* rule = concerned.next()) {
+    if (matches(*rule, subject, topic)) {
+      return rule->allow;
+    }
+  }
+  return rules.allows_the_rest;
+}
+
+// The result is exact, because a finite set of topics represents all topics. For a rule R and a
+// length n, take the topic t of n levels that both the filter and R match, with a fresh text at
+// each level where both have a wildcard. An earlier rule that matches t has wildcards at these
+// levels too, and so matches every topic of n levels that the filter and R match. So if R decides
+// any topic of that length, it decides t: the verdicts on these t, over all R and n, are all
+// verdicts that occur. The default comes last, as a rule that decides everything. All lengths above
+// the longest pattern behave alike.
+//
+// The search ends as soon as both verdicts have been seen, or at the first rule that covers the
+// filter, because that rule decides all remaining topics.
+template <class Rules>
+FilterAccess rules_access(const Rules& rules, const Subject& subject, mqtt::TopicFilter filter) {
+  const Pattern wanted = pattern_of(filter);
+  const std::size_t longest = std::max(wanted.size(), rules.levels_max) + 1;
+  Verdicts verdicts;
+  std::string topic;
+  const auto ask = [&](const Pattern& pattern, bool verdict) {
+    const Lengths lengths = common_lengths(wanted, pattern, longest);
+    for (std::size_t length = lengths.from; length <= lengths.to; ++length) {
+      if (verdict ? verdicts.allowed : verdicts.denied) {
+        return;
+      }
+      if (represent(wanted, pattern, length, topic)) {
+        const auto name = mqtt::TopicName::from_checked(topic);
+        const bool allowed = rules_allow(rules, subject, Action::kSubscribe, name);
+        (allowed ? verdicts.allowed : verdicts.denied) = true;
+      }
+    }
+  };
+  Concerned concerned(rules, subject, Action::kSubscribe);
+  while (const Rule* rule = concerned.next()) {
+    const std::optional<Pattern> pattern = pattern_of(*rule, subject);
+    if (!pattern) {
+      continue;
+    }
+    ask(*pattern, rule->allow);
+    if (verdicts.both() || covers(*pattern, wanted)) {
+      return verdicts.access();
+    }
+  }
+  ask(wanted, rules.allows_the_rest);
+  return verdicts.access();
+}
+
+bool is_connector(const Subject& subject) {
+  return subject.principal.user_name.view() == mqtt::kConnectorUser;
+}
+
+// Returns what follows `$dead/REASON/` in a topic or filter that begins with `$dead/`.
+std::string_view original_of(std::string_view letter) {
+  const std::size_t slash = letter.find('/', mqtt::kDeadPrefix.size());
+  return slash == std::string_view::npos ? std::string_view() : letter.substr(slash + 1);
+}
+
 }  // namespace
 
 Policy::Policy(std::shared_ptr<const Rules> rules) : rules_(std::move(rules)) {}
@@ -242,63 +311,30 @@ std::optional<std::string> Policy::deciding_rule(const Subject& subject, Action 
 
 bool Policy::allows_all() const { return rules_->everything_allowed; }
 
+// Only the broker writes dead letters, and a reader needs the right to the original topic too.
 bool Policy::authorize(const Subject& subject, Action action, mqtt::TopicName topic) const {
-  if (rules_->everything_allowed) {
-    return true;
+  bool is_allowed = rules_allow(*rules_, subject, action, topic);
+  if (topic.begins_with_dollar() && topic.text().starts_with(mqtt::kDeadPrefix)) [[unlikely]] {
+    const auto original = mqtt::TopicName::from_checked(original_of(topic.text()));
+    is_allowed = is_allowed && action == Action::kSubscribe &&
+                 (original.empty() || rules_allow(*rules_, subject, action, original));
   }
-  Concerned concerned(*rules_, subject, action);
-  while (const Rule* rule = concerned.next()) {
-    if (matches(*rule, subject, topic)) {
-      return rule->allow;
-    }
-  }
-  return rules_->allows_the_rest;
+  return is_allowed || is_connector(subject);
 }
 
-// The result is exact, because a finite set of topics represents all topics. For a rule R and a
-// length n, take the topic t of n levels that both the filter and R match, with a fresh text at
-// each level where both have a wildcard. An earlier rule that matches t has wildcards at these
-// levels too, and so matches every topic of n levels that the filter and R match. So if R decides
-// any topic of that length, it decides t: the verdicts on these t, over all R and n, are all
-// verdicts that occur. The default comes last, as a rule that decides everything. All lengths above
-// the longest pattern behave alike.
-//
-// The search ends as soon as both verdicts have been seen, or at the first rule that covers the
-// filter, because that rule decides all remaining topics.
 FilterAccess Policy::authorize_filter(const Subject& subject, mqtt::TopicFilter filter) const {
-  if (rules_->everything_allowed) {
+  if (rules_->everything_allowed || is_connector(subject)) {
     return FilterAccess::kAll;
   }
-  const Pattern wanted = pattern_of(filter);
-  const std::size_t longest = std::max(wanted.size(), rules_->levels_max) + 1;
-  Verdicts verdicts;
-  std::string topic;
-  const auto ask = [&](const Pattern& pattern, bool verdict) {
-    const Lengths lengths = common_lengths(wanted, pattern, longest);
-    for (std::size_t length = lengths.from; length <= lengths.to; ++length) {
-      if (verdict ? verdicts.allowed : verdicts.denied) {
-        return;
-      }
-      if (represent(wanted, pattern, length, topic)) {
-        const auto name = mqtt::TopicName::from_checked(topic);
-        const bool allowed = authorize(subject, Action::kSubscribe, name);
-        (allowed ? verdicts.allowed : verdicts.denied) = true;
-      }
-    }
-  };
-  Concerned concerned(*rules_, subject, Action::kSubscribe);
-  while (const Rule* rule = concerned.next()) {
-    const std::optional<Pattern> pattern = pattern_of(*rule, subject);
-    if (!pattern) {
-      continue;
-    }
-    ask(*pattern, rule->allow);
-    if (verdicts.both() || covers(*pattern, wanted)) {
-      return verdicts.access();
-    }
+  const FilterAccess access = rules_access(*rules_, subject, filter);
+  if (access != FilterAccess::kAll || !filter.pattern().starts_with(mqtt::kDeadPrefix)) {
+    return access;
   }
-  ask(wanted, rules_->allows_the_rest);
-  return verdicts.access();
+  // A wildcard at this place also matches the original topics that begin with `$`.
+  const std::string_view original = original_of(filter.pattern());
+  return original.empty() || original.find_first_of("+#$") == 0
+             ? FilterAccess::kSome
+             : rules_access(*rules_, subject, mqtt::TopicFilter::from_checked(original));
 }
 
 }  // namespace godwit::access

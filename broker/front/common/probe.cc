@@ -79,6 +79,9 @@ FrontProbe::FrontProbe(MetricSheet& sheet)
                                         "turns."})),
       publishes_blocked_(&sheet.add({kCounter, "godwit_publishes_shard_down_total",
                                      "Publishes refused because they need a shard that is down."})),
+      publishes_queue_full_(
+          &sheet.add({kCounter, "godwit_publishes_queue_full_total",
+                      "Publishes refused because a subscriber's queue is full."})),
       retained_refused_(&sheet.add({kCounter, "godwit_retained_refused_total",
                                     "Messages that were not retained because there was no room."})),
       shared_groups_(&sheet.add(

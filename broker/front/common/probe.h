@@ -70,7 +70,10 @@ class FrontProbe {
   // These two functions count every packet but PUBLISH.
   void other_packet_received() { other_received_->increment(); }
   void other_packet_sent() { other_sent_->increment(); }
-  void publish_refused() { publish_refused_->increment(); }
+  void publish_refused(bool is_queue_full = false) {
+    publish_refused_->increment();
+    publishes_queue_full_->add(is_queue_full ? 1 : 0);
+  }
   void message_dropped(DropReason why, std::int64_t count = 1) {
     dropped_[static_cast<std::size_t>(why)]->add(count);
   }
@@ -160,6 +163,7 @@ class FrontProbe {
   Metric* fanouts_sliced_;
   Metric* waiting_fanout_bytes_;
   Metric* publishes_blocked_;
+  Metric* publishes_queue_full_;
   Metric* retained_refused_;
   Metric* shared_groups_;
   Metric* wills_;

@@ -22,7 +22,9 @@ QueueLimits queue_limits_of(std::string_view user, std::string_view client_id,
   });
   const QueueLimits own = first == rules.end() ? QueueLimits() : first->limits;
   return {.messages_max = own.messages_max != 0 ? own.messages_max : general.queue_messages_max,
-          .bytes_max = own.bytes_max != 0 ? own.bytes_max : general.queue_bytes_max};
+          .bytes_max = own.bytes_max != 0 ? own.bytes_max : general.queue_bytes_max,
+          .refuses = own.refuses,
+          .dead_letters = own.dead_letters};
 }
 
 }  // namespace godwit::front

@@ -15,6 +15,8 @@ namespace godwit::front {
 struct QueueLimits {
   std::uint32_t messages_max = 0;
   std::size_t bytes_max = 0;
+  bool refuses = false;       // Publishes for a full queue are refused, and it drops nothing.
+  bool dead_letters = false;  // A dropped message is published below $dead/.
 };
 
 struct QueueRule {

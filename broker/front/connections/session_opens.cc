@@ -10,6 +10,25 @@ namespace godwit::front {
 
 using mqtt::ReasonCode;
 
+namespace {
+
+QueueLimits queue_for(const PendingConnect& connect, const FrontSettings& settings) {
+  return connect.own_queue
+             ? *connect.own_queue
+             : queue_limits_of(connect.principal.user_name.view(), connect.key.client_id.view(),
+                               settings.queue_rules, settings.limits);
+}
+
+records::QueueChoices choices_for(const PendingConnect& connect, const QueueLimits& queue) {
+  return {.is_counted =
+              connect.own_queue || connect.takes_nothing || queue.refuses || queue.dead_letters,
+          .refuses = queue.refuses,
+          .dead_letters = queue.dead_letters,
+          .takes_nothing = connect.takes_nothing};
+}
+
+}  // namespace
+
 void SessionOpens::begin(Connection& connection, std::unique_ptr<PendingConnect> connect,
                          std::uint64_t epoch, Instant now) {
   needs_.client_ids.begin_open(connect->key, epoch);
@@ -40,9 +59,7 @@ void SessionOpens::ask_shard(Connection& connection) {
   const std::unique_ptr<PendingConnect>& connect = std::get<AwaitShard>(connection.state).connect;
   const session::SessionLimits& limits = needs_.settings.limits;
   const records::ConnectionNumber number = number_of(needs_.settings.self, connection.id);
-  const QueueLimits queue =
-      queue_limits_of(connect->principal.user_name.view(), connect->key.client_id.view(),
-                      needs_.settings.queue_rules, limits);
+  const QueueLimits queue = queue_for(*connect, needs_.settings);
   records::Open open{.tenant = connect->key.tenant,
                      .client_id = std::string(connect->key.client_id.view()),
                      .user_name = std::string(connect->principal.user_name.view()),
@@ -50,9 +67,12 @@ void SessionOpens::ask_shard(Connection& connection) {
                      .connection = number,
                      .clean_start = connect->clean_start,
                      .expiry_interval_seconds = connect->session_expiry_seconds,
-                     .receive_maximum = std::min(connect->receive_maximum, limits.send_window_max),
+                     .receive_maximum = connect->own_queue ? connect->receive_maximum
+                                                           : std::min(connect->receive_maximum,
+                                                                      limits.send_window_max),
                      .queue_messages_max = queue.messages_max,
-                     .queue_bytes_max = queue.bytes_max};
+                     .queue_bytes_max = queue.bytes_max,
+                     .choices = choices_for(*connect, queue)};
   if (connect->principal.anonymous()) {
     open.is_name_ignored = connect->has_user_name;
   } else {
@@ -90,6 +110,12 @@ void SessionOpens::opened(ShardId shard, const records::Opened& opened, Instant 
     // Two clean clients with the same id have connected, and the later one takes over.
     needs_.lifecycle.take_over(*other);
   }
+  if (!opened.is_counted &&
+      choices_for(*connect, queue_for(*connect, needs_.settings)).is_counted) {
+    needs_.log.client_event(LogLevel::kWarn, "queue_rule_ignored",
+                            {{"client", connect->key.client_id},
+                             {"detail", "when_full and dead_letters need feature level 3"}});
+  }
   std::unique_ptr<InShard> in_shard;
   const bool is_clustered = needs_.settings.shards.is_clustered;
   if (is_in_shard || is_clustered) {
@@ -103,8 +129,14 @@ void SessionOpens::opened(ShardId shard, const records::Opened& opened, Instant 
                 .opened = now,
                 .serial = opened.serial,
                 .opened_expiry_seconds = connect->session_expiry_seconds,
-                .holds_session = is_in_shard && (outlasts || is_clustered),
+                .holds_session = is_in_shard && (outlasts || is_clustered || opened.is_counted),
+                .is_counted = opened.is_counted,
                 .will = connect->will});
+  }
+  if (connect->own_queue) {
+    for (const records::Subscribe::One& one : opened.subscriptions) {
+      connect->stored_filters.push_back(one.filter);
+    }
   }
   const std::uint64_t epoch = needs_.client_ids.end_open(connect->key);
   SessionSlot& slot = needs_.session_start.make_session(*connect, epoch, std::move(in_shard));

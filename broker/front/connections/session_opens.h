@@ -32,6 +32,7 @@ class SessionOpens {
     SessionEnd& session_end;
     Lifecycle& lifecycle;
     ShardLink& link;
+    const Log& log;
   };
   explicit SessionOpens(const Needs& needs) : needs_(needs) {}
 

@@ -63,6 +63,7 @@ void SessionStart::begin(Connection& connection, const PendingConnect& connect, 
   connection.is_bridge = connect.is_bridge;
   connection.keep_alive_seconds = connect.keep_alive_seconds;
   connection.maximum_packet_size = connect.maximum_packet_size;
+  connection.wants_reasons = mqtt::is_v5(connect.version) && connect.request_problem_information;
   const std::uint16_t alias_maximum =
       std::min(connect.topic_alias_maximum, needs_.settings.limits.topic_alias_maximum);
   if (alias_maximum != 0) {

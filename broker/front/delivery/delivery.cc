@@ -85,7 +85,8 @@ Outcome Delivery::deliver_from_shard(SessionSlot& slot, const mqtt::Publish& pub
   tailored.tailoring =
       tailor(connection, single_, flags.qos, flags.tailoring.subscription_identifiers);
   if (!fits(connection, single_, tailored)) {
-    return drop(connection, publish.topic, DropReason::kTooLarge);
+    drop(connection, publish.topic, DropReason::kTooLarge);
+    return Outcome::kRefused;
   }
   send(connection, single_, tailored);
   return Outcome::kHeld;

@@ -4,6 +4,7 @@
 
 #include "broker/front/common/mutant.h"
 #include "broker/front/shards/message_bytes.h"
+#include "broker/records/commands/dead_letter.h"
 
 namespace godwit::front {
 
@@ -37,8 +38,11 @@ void Wills::match(const records::WillToMatch& will, Instant now) {
   const mqtt::Publish publish = to_publish(record, std::chrono::milliseconds(0));
   const access::Principal principal{record.tenant, will.user_name};
   records::WillFire fire{.session = will.session, .will = will.will};
-  if (!are_all_out_ &&
-      is_allowed({{principal, will.client_id}, will.by_password}, publish.topic, now)) {
+  if (records::is_dead_letter(will)) {
+    needs_.probe.show({}, publish);
+    fire.destinations = needs_.fanout.destinations(publish, source_of(record, now));
+  } else if (!are_all_out_ &&
+             is_allowed({{principal, will.client_id}, will.by_password}, publish.topic, now)) {
     needs_.probe.will_published();
     needs_.probe.show(will.client_id, publish);
     fire.destinations = needs_.fanout.destinations(publish, source_of(record, now));

@@ -77,7 +77,12 @@ void DurableExchange::acknowledge(Connection& connection, const mqtt::PublishAck
   const ShardWaiter waiter = waiter_of(connection);
   switch (packet.type) {
     case PacketType::kPuback:
-      needs_.link.acknowledge(session, {AckKind::kPuback, packet.packet_id}, waiter);
+      needs_.link.acknowledge(
+          session,
+          {session.is_counted && mqtt::is_error(packet.reason_code) ? AckKind::kPubackRefused
+                                                                    : AckKind::kPuback,
+           packet.packet_id},
+          waiter);
       break;
     case PacketType::kPubrec:
       if (!is_over) {
@@ -143,9 +148,13 @@ void DurableExchange::deliver(const records::Delivered& delivered, Instant now) 
   if (outcome != Outcome::kHeld) {
     free_share(slot, slot.session.shares.take_in_flight(delivery.packet_id));
     // MQTT-3.1.2-25: the message is acknowledged as if it had been delivered.
-    const AckKind kind = outcome == Outcome::kForbidden            ? AckKind::kNotAllowed
-                         : delivery.qos == mqtt::Qos::kAtLeastOnce ? AckKind::kPuback
-                                                                   : AckKind::kPubrecRefused;
+    AckKind kind =
+        delivery.qos == mqtt::Qos::kAtLeastOnce ? AckKind::kPuback : AckKind::kPubrecRefused;
+    if (outcome == Outcome::kForbidden) {
+      kind = AckKind::kNotAllowed;
+    } else if (slot.in_shard->is_counted) {
+      kind = outcome == Outcome::kRefused ? AckKind::kTooLarge : AckKind::kDenied;
+    }
     needs_.link.acknowledge(*slot.in_shard, {kind, delivery.packet_id}, waiter_of(*connection));
   }
 }

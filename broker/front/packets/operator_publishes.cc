@@ -3,11 +3,16 @@
 #include <string>
 #include <utility>
 
+#include "broker/mqtt/text/connector_names.h"
+
 namespace godwit::front {
 
 std::optional<Objection> OperatorPublishes::objection(const Outline& outline) {
   if (is_broker_topic(outline.topic) || outline.topic.text().starts_with("$share/")) {
     return Objection{"reserved_topic", "Clients may not publish below $SYS/ or $share/."};
+  }
+  if (outline.topic.text().starts_with(mqtt::kDeadPrefix)) {
+    return Objection{"reserved_topic", "Only the broker publishes below $dead/."};
   }
   return objection_to_broker(outline);
 }
@@ -35,6 +40,10 @@ std::optional<Objection> OperatorPublishes::limit_in_the_way(const Outline& outl
   const ShardSettings& shards = needs_.settings.shards;
   if (shards.is_too_large(outline.payload_bytes, 0)) {
     return Objection{"too_large_to_replicate", "A cluster does not replicate so large a message."};
+  }
+  if (outline.qos != mqtt::Qos::kAtMostOnce &&
+      shards.routes->is_refused(needs_.settings.self, TenantId(), outline.topic)) {
+    return Objection{"queue_full", "The queue of a subscriber is full, and refuses messages."};
   }
   if (is_over_budget()) {
     return Objection{"memory_budget", "The node uses more than limits.memory_budget_bytes."};

@@ -63,6 +63,12 @@ ReasonCode check_offers(const Offers& offers, const mqtt::Publish& publish) {
     refuse(connection, *packet, refusal);
     return;
   }
+  if (packet->qos != Qos::kAtMostOnce &&
+      needs_.settings.shards.routes->is_refused(needs_.settings.self, slot.session.key.tenant,
+                                                packet->topic) &&
+      refuse_for_queue(connection, *packet)) {
+    return;
+  }
   if (packet->retain && slot.retained_reads != nullptr) {
     needs_.retained.saw_live(slot, packet->topic);  // Even if No Local hides it from this client.
   }
@@ -91,7 +97,9 @@ ByteView PublishFlow::payload_for_shards(const Connection& connection,
       !packet->topic.empty() && !is_broker_topic(packet->topic) &&
       needs_.policy.authorize(session.subject(), access::Action::kPublish, packet->topic) &&
       !needs_.settings.is_over_budget(needs_.probe.memory_bytes()) &&
-      !is_too_much_for_disk(*packet);
+      !is_too_much_for_disk(*packet) &&
+      !needs_.settings.shards.routes->is_refused(needs_.settings.self, session.key.tenant,
+                                                 packet->topic);
   const bool is_stored =
       is_accepted && (packet->retain || packet->qos == Qos::kExactlyOnce ||
                       needs_.fanout.goes_to_a_shard(session.key.tenant, packet->topic));
@@ -198,8 +206,8 @@ bool PublishFlow::is_too_much_for_disk(const mqtt::Publish& publish) const {
 
 [[gnu::cold, gnu::noinline]] void PublishFlow::refuse(Connection& connection,
                                                       const mqtt::Publish& publish,
-                                                      ReasonCode reason) {
-  needs_.probe.publish_refused();
+                                                      ReasonCode reason, bool is_queue_full) {
+  needs_.probe.publish_refused(is_queue_full);
   if (const session::Traces* traces = needs_.probe.traces()) {
     traces->note({client_id_of(connection), connection.address, publish.topic}, "refused", [&] {
       return std::string(mqtt::reason_code_name(reason)) +
@@ -210,13 +218,14 @@ bool PublishFlow::is_too_much_for_disk(const mqtt::Publish& publish) const {
     return;
   }
   const bool is_for_shard = publish.qos == Qos::kExactlyOnce && connection.slot()->is_durable();
-  if (is_for_shard && publish.dup) {
+  if (is_for_shard && publish.dup && !is_queue_full) {
     needs_.durable.refuse(connection, publish.packet_id, reason);
     return;
   }
   if (!mqtt::is_v5(connection.version) && reason == ReasonCode::kQuotaExceeded) {
     // MQTT 3.x has no error reply, and a success would be false. The client may reconnect to retry.
-    needs_.lifecycle.disconnect(connection, reason);
+    needs_.lifecycle.disconnect(connection, reason,
+                                is_queue_full ? kQueueIsFull : std::string_view());
     return;
   }
   if (is_for_shard && needs_.durable.has_unanswered(connection)) {
@@ -225,7 +234,19 @@ bool PublishFlow::is_too_much_for_disk(const mqtt::Publish& publish) const {
     return;
   }
   // A 3.x client gets a normal acknowledgement of a forbidden publish (MQTT311-3.3.5-2).
-  needs_.pending_acks.confirm(connection, publish.qos, publish.packet_id, reason);
+  needs_.pending_acks.confirm(connection, publish.qos, publish.packet_id, reason, is_queue_full);
+}
+
+// The shard may have accepted a resend at QoS 2 before, so that must get no error. A 3.x client
+// gets none: it loses its connection, and would otherwise pass with each second attempt.
+[[gnu::cold, gnu::noinline]] bool PublishFlow::refuse_for_queue(Connection& connection,
+                                                                const mqtt::Publish& publish) {
+  if (publish.dup && publish.qos == Qos::kExactlyOnce && connection.slot()->is_durable() &&
+      mqtt::is_v5(connection.version)) {
+    return false;
+  }
+  refuse(connection, publish, ReasonCode::kQuotaExceeded, true);
+  return true;
 }
 
 bool PublishFlow::note_qos2(Connection& connection, mqtt::PacketId id) {

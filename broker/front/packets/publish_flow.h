@@ -50,7 +50,10 @@ class PublishFlow {
   // Returns true, and counts the refusal, if the message would exceed the retained limits.
   [[nodiscard]] bool cannot_be_retained(bool has_place) const;
   [[nodiscard]] bool is_too_much_for_disk(const mqtt::Publish& publish) const;
-  void refuse(Connection& connection, const mqtt::Publish& publish, mqtt::ReasonCode reason);
+  void refuse(Connection& connection, const mqtt::Publish& publish, mqtt::ReasonCode reason,
+              bool is_queue_full = false);
+  // Refuses a publish that a full queue would get. Returns false if it has to be accepted.
+  [[nodiscard]] bool refuse_for_queue(Connection& connection, const mqtt::Publish& publish);
   // Records the packet id of a new QoS 2 publish. If too many ids are open, ends the connection and
   // returns false.
   [[nodiscard]] bool note_qos2(Connection& connection, mqtt::PacketId id);

@@ -12,6 +12,15 @@ namespace {
 // No connection has this index.
 constexpr ConnectionId kWithoutClient{ConnectionIndex(UINT32_MAX), 0};
 
+// Returns false if the packet is too large for the client (MQTT-3.4.2-2).
+[[gnu::cold, gnu::noinline]] bool tell_queue_full(Wire& wire, Connection& connection,
+                                                  const PendingAck& ack) {
+  Bytes properties;
+  mqtt::PropertiesWriter(properties).text(mqtt::PropertyId::kReasonString, kQueueIsFull);
+  return wire.send(connection, mqtt::PublishAck{ack.type, ack.packet_id, ack.reason,
+                                                mqtt::PropertiesView::from_checked(properties)});
+}
+
 }  // namespace
 
 std::uint64_t PendingAcks::add(Connection& connection, const PendingAck& pending_ack) {
@@ -62,6 +71,10 @@ Connection* PendingAcks::fail(std::uint64_t number) {
 }
 
 void PendingAcks::tell(Connection& connection, const PendingAck& pending_ack) {
+  if (pending_ack.is_queue_full && connection.wants_reasons &&
+      tell_queue_full(*wire_, connection, pending_ack)) {
+    return;
+  }
   wire_->send_ack(connection, pending_ack.type, pending_ack.packet_id, pending_ack.reason);
 }
 

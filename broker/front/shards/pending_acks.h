@@ -25,12 +25,15 @@
 
 namespace godwit::front {
 
+inline constexpr std::string_view kQueueIsFull = "the queue of a subscriber is full";
+
 // An acknowledgement for a client, with the number of replies that it waits for.
 struct PendingAck {
   mqtt::PacketType type = mqtt::PacketType::kPuback;
   mqtt::PacketId packet_id;
   mqtt::ReasonCode reason = mqtt::ReasonCode::kSuccess;
-  std::uint32_t parts = 0;  // Number of replies that are still missing.
+  bool is_queue_full = false;  // The refusal says so in words.
+  std::uint32_t parts = 0;     // Number of replies that are still missing.
   std::size_t bytes = 0;
 };
 
@@ -57,12 +60,13 @@ class PendingAcks {
   void part_done(std::uint64_t number);
   // Acknowledges a publish that waits for no reply, after the client's earlier publishes.
   void confirm(Connection& connection, mqtt::Qos qos, mqtt::PacketId id,
-               mqtt::ReasonCode reason = mqtt::ReasonCode::kSuccess) {
+               mqtt::ReasonCode reason = mqtt::ReasonCode::kSuccess, bool is_queue_full = false) {
     // MQTT-3.3.4-1: every session and store concerned has the message, so it may be acknowledged.
     if (qos != mqtt::Qos::kAtMostOnce) {
       const auto type =
           qos == mqtt::Qos::kAtLeastOnce ? mqtt::PacketType::kPuback : mqtt::PacketType::kPubrec;
-      add(connection, {.type = type, .packet_id = id, .reason = reason});
+      add(connection,
+          {.type = type, .packet_id = id, .reason = reason, .is_queue_full = is_queue_full});
     }
   }
   // Handles the end of a client's fan-out that took several turns, and resumes the client's input.

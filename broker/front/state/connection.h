@@ -90,6 +90,7 @@ struct Connection {
   bool is_local : 1 = false;        // The peer is a PeerKind::kLocalClient.
   bool is_quiet : 1 = false;        // Copied from PeerInfo.
   bool is_suspended : 1 = false;    // Input and output wait for the renewal of a lease (P-7).
+  bool wants_reasons : 1 = false;   // MQTT-3.1.2-29: a PUBACK may have a Reason String.
   bool fanning_out = false;         // Input waits for a fan-out over several turns.
   bool had_its_turn = false;        // No more input is processed in this turn.
   // Input is paused until shards reply. The client waits for routes (packets/route_wait.h), its

@@ -42,6 +42,7 @@ struct InShard {
   // this process (P-5). If true, it also holds subscriptions, queue, window and QoS 2 ids,
   // even for a session that ends with its connection.
   bool holds_session = false;
+  bool is_counted = false;  // The shard wants to know why a message was not accepted.
   // If false, the client's DISCONNECT has discarded the will, so the shard drops it too (P-5).
   bool keeps_will = true;
   // A copy of the will that the shard holds. Connected subscribers get it when this process stops.

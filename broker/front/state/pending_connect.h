@@ -5,9 +5,11 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "base/bytes.h"
 #include "broker/access/principal.h"
+#include "broker/front/common/queue_rules.h"
 #include "broker/front/state/peer.h"
 #include "broker/mqtt/message.h"
 #include "broker/mqtt/types/types.h"
@@ -32,6 +34,7 @@ struct PendingConnect {
   bool has_user_name = false;  // The CONNECT has one, proven or not.
   bool client_id_assigned = false;
   bool request_response_information = false;
+  bool request_problem_information = true;
   std::uint16_t keep_alive_seconds = 0;            // Granted value; 0 means none.
   bool keep_alive_is_ours = false;                 // The granted value is not the requested one.
   std::uint16_t receive_maximum = 65'535;          // The client's limit.
@@ -40,6 +43,9 @@ struct PendingConnect {
   std::uint32_t session_expiry_asked_seconds = 0;
   std::uint32_t session_expiry_seconds = 0;  // Granted value.
   std::optional<ArmedWill> will;
+  std::optional<QueueLimits> own_queue;     // It replaces the queue rules.
+  bool takes_nothing = false;               // All messages stay in the queue.
+  std::vector<std::string> stored_filters;  // With `own_queue`, those of the resumed session.
   // The method of enhanced authentication (section 4.12); empty if the CONNECT named none.
   std::string authentication_method;
   Bytes authentication_data;  // Data to send in the CONNACK.

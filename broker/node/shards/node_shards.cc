@@ -46,7 +46,7 @@ replica::DriverOptions make_driver_options(const config::Config& config, const S
   return options;
 }
 
-shard_server::ServerIdentity make_identity(const ShardStore& store, std::uint16_t thread_count,
+shard_server::ServerIdentity make_identity(ShardStore& store, std::uint16_t thread_count,
                                            const Clock& clock) {
   shard_server::ServerIdentity identity{.node = store.node(),
                                         .thread_count = thread_count,
@@ -56,7 +56,8 @@ shard_server::ServerIdentity make_identity(const ShardStore& store, std::uint16_
                                         .wall_at_start = records::from_milliseconds(store.time()),
                                         .started = clock.now(),
                                         .level = store.level(),
-                                        .is_edge = store.plan().is_edge};
+                                        .is_edge = store.plan().is_edge,
+                                        .is_in_memory = store.on_disk() == nullptr};
   crypto::fill_random(identity.process.bytes);
   return identity;
 }

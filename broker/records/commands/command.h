@@ -29,6 +29,15 @@ struct Will {
   friend bool operator==(const Will&, const Will&) = default;
 };
 
+// These choices need feature level 3. Each of the others needs the first.
+struct QueueChoices {
+  bool is_counted = false;
+  bool refuses = false;
+  bool dead_letters = false;
+  bool takes_nothing = false;
+  friend bool operator==(const QueueChoices&, const QueueChoices&) = default;
+};
+
 struct Open {
   TenantId tenant;
   std::string client_id;
@@ -53,6 +62,7 @@ struct Open {
   std::optional<std::string> announced_address = {};
   bool is_name_ignored = false;
   Epoch namesake_until = {};
+  QueueChoices choices = {};
   friend bool operator==(const Open&, const Open&) = default;
 };
 
@@ -191,6 +201,10 @@ enum class AckKind : std::uint8_t {
   // A member of such a group may now be allowed to see the messages that were set aside. The packet
   // id has no meaning.
   kAskAgain = 8,
+  // Only a counted session (QueueChoices) sends the next kinds.
+  kPubackRefused = 9,  // PUBACK with a reason code of 0x80 or more.
+  kTooLarge = 10,      // The message exceeds the client's Maximum Packet Size.
+  kDenied = 11,        // The rules do not let the client see the message.
 };
 struct Ack {
   AckKind kind = AckKind::kPuback;
@@ -270,6 +284,15 @@ struct Purge {
   friend bool operator==(const Purge&, const Purge&) = default;
 };
 
+// Gives a message to one session, if that has room and its `requeued` equals `after`.
+struct Requeue {
+  SessionNumber session;
+  std::uint64_t after = 0;
+  std::uint64_t mark = 0;  // The new value of `requeued`. It must differ from `after`.
+  std::string message;     // One message record at QoS 1 or 2.
+  friend bool operator==(const Requeue&, const Requeue&) = default;
+};
+
 // Changes what the shard remembers of a node beyond its attachment (P-1).
 struct Enrolment {
   enum class Step : std::uint8_t { kEnrol, kRelease, kForget, kAppoint, kDismiss, kDischarge };
@@ -281,7 +304,7 @@ struct Enrolment {
 using Command =
     std::variant<Attach, Open, Fenced, Close, Subscribe, Unsubscribe, PublishBatch, Qos2Receive,
                  Qos2Release, Acks, WillSet, WillFire, OutboxDone, OwnerLost, RetainedBatch,
-                 GroupAssign, Purge, PublishSlice, AwaitArrival, Enrolment>;
+                 GroupAssign, Purge, PublishSlice, AwaitArrival, Enrolment, Requeue>;
 
 // Returns the message records that a command carries, without wills, or null.
 template <class AnyCommand>
@@ -295,6 +318,9 @@ template <class AnyCommand>
   }
   if (auto* slice = std::get_if<PublishSlice>(&command)) {
     return &slice->batch.messages;
+  }
+  if (auto* requeue = std::get_if<Requeue>(&command)) {
+    return &requeue->message;
   }
   auto* retained = std::get_if<RetainedBatch>(&command);
   return retained == nullptr ? nullptr : &retained->messages;

@@ -50,21 +50,23 @@ class CommandReader {
     return attach;
   }
   Command read(pb::Open& from) {
-    Open open{.tenant = TenantId(from.tenant()),
-              .client_id = std::move(*from.mutable_client_id()),
-              .user_name = std::move(*from.mutable_user_name()),
-              .client_hash = from.client_hash(),
-              .attachment = Attachment(from.attachment()),
-              .connection = ConnectionNumber(from.connection()),
-              .clean_start = from.clean_start(),
-              .expiry_interval_seconds = from.expiry_interval_seconds(),
-              .receive_maximum = fields_.receive_maximum(from.receive_maximum()),
-              .queue_messages_max = from.queue_messages_max(),
-              .queue_bytes_max = from.queue_bytes_max(),
-              .number = from.number(),
-              .registered = Epoch(from.registered()),
-              .is_name_ignored = from.is_name_ignored(),
-              .namesake_until = Epoch(from.namesake_until())};
+    Open open{
+        .tenant = TenantId(from.tenant()),
+        .client_id = std::move(*from.mutable_client_id()),
+        .user_name = std::move(*from.mutable_user_name()),
+        .client_hash = from.client_hash(),
+        .attachment = Attachment(from.attachment()),
+        .connection = ConnectionNumber(from.connection()),
+        .clean_start = from.clean_start(),
+        .expiry_interval_seconds = from.expiry_interval_seconds(),
+        .receive_maximum = fields_.receive_maximum(from.receive_maximum()),
+        .queue_messages_max = from.queue_messages_max(),
+        .queue_bytes_max = from.queue_bytes_max(),
+        .number = from.number(),
+        .registered = Epoch(from.registered()),
+        .is_name_ignored = from.is_name_ignored(),
+        .namesake_until = Epoch(from.namesake_until()),
+        .choices = {from.is_counted(), from.refuses(), from.dead_letters(), from.takes_nothing()}};
     if (from.has_will()) {
       open.will = will(*from.mutable_will());
     }
@@ -125,7 +127,7 @@ class CommandReader {
     return Qos2Release{owned(from), fields_.packet_id(from.packet_id())};
   }
   Ack ack(std::uint64_t kind, std::uint64_t packet_id) {
-    fields_.expect(kind >= 1 && kind <= static_cast<std::uint64_t>(AckKind::kAskAgain));
+    fields_.expect(kind >= 1 && kind <= static_cast<std::uint64_t>(AckKind::kDenied));
     return {static_cast<AckKind>(kind), fields_.packet_id(packet_id)};
   }
 
@@ -184,6 +186,10 @@ class CommandReader {
     return GroupAssign{owned(from), fields_.packet_id(from.packet_id()),
                        fields_.narrow<ShardId>(from.member_shard()),
                        std::move(*from.mutable_client_id()), std::move(*from.mutable_filter())};
+  }
+  Command read(pb::Requeue& from) {
+    return Requeue{SessionNumber(from.session()), from.after(), from.mark(),
+                   std::move(*from.mutable_message())};
   }
   Command read(const pb::Purge& from) {
     return Purge{owned(from), from.ends_session(), QueueSequence(from.before()),
@@ -266,6 +272,8 @@ std::optional<Command> read(FieldReader& fields, pb::Command& from) {
       return reader.read(from.await_arrival());
     case pb::Command::kGroupAssign:
       return reader.read(*from.mutable_group_assign());
+    case pb::Command::kRequeue:
+      return reader.read(*from.mutable_requeue());
     case pb::Command::kPurge:
       return reader.read(from.purge());
     case pb::Command::kPublishSlice:

@@ -77,6 +77,10 @@ class Writer {
     }
     to.set_is_name_ignored(open.is_name_ignored);
     to.set_namesake_until(open.namesake_until.value());
+    to.set_is_counted(open.choices.is_counted);
+    to.set_refuses(open.choices.refuses);
+    to.set_dead_letters(open.choices.dead_letters);
+    to.set_takes_nothing(open.choices.takes_nothing);
   }
   void operator()(const Fenced& fenced) {
     set_owned(*to_.mutable_fenced(), fenced.by);
@@ -196,6 +200,13 @@ class Writer {
     to.set_member_shard(assign.member_shard.value());
     to.set_client_id(std::move(assign.client_id));
     to.set_filter(std::move(assign.filter));
+  }
+  void operator()(Requeue& requeue) {
+    pb::Requeue& to = *to_.mutable_requeue();
+    to.set_session(requeue.session.value());
+    to.set_after(requeue.after);
+    to.set_mark(requeue.mark);
+    to.set_message(std::move(requeue.message));
   }
   void operator()(const Purge& purge) {
     pb::Purge& to = *to_.mutable_purge();

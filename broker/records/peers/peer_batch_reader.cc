@@ -378,6 +378,7 @@ class PeerBatchReader {
     Opened opened{.owner = owner(from.owner()), .session_present = from.session_present()};
     opened.client_hash = from.client_hash();
     opened.serial = from.serial();
+    opened.is_counted = from.is_counted();
     for (pb::Subscription& one : *from.mutable_subscriptions()) {
       opened.subscriptions.push_back(records::read(fields_, one));
     }

@@ -38,6 +38,7 @@ class EventWriter {
     to.set_session_present(opened.session_present);
     to.set_client_hash(opened.client_hash);
     to.set_serial(opened.serial);
+    to.set_is_counted(opened.is_counted);
     for (Subscribe::One& one : opened.subscriptions) {
       records::write(*to.add_subscriptions(), one);
     }

@@ -138,8 +138,17 @@ struct SessionRow {
   QueueSequence asked_before;
   std::optional<bool> by_certificate = {};
   bool is_name_ignored = false;
+  bool is_counted = false;
+  bool refuses = false;
+  bool dead_letters = false;
+  bool is_full = false;
+  bool is_stalled = false;
   std::optional<ShardTime> absent_since = {};  // Set if the session never expires.
   Presence presence = {};
+  std::uint64_t dead_lettered = 0;
+  std::uint64_t dropped = 0;
+  std::uint64_t rejected = 0;
+  std::uint64_t requeued = 0;
   friend bool operator==(const SessionRow&, const SessionRow&) = default;
 };
 

@@ -46,6 +46,30 @@ void write_former(pb::Former& to, const Former& former) {
   to.set_user_name(former.user_name);
 }
 
+void write_choices(pb::SessionRow& to, const SessionRow& row) {
+  to.set_is_counted(row.is_counted);
+  to.set_refuses(row.refuses);
+  to.set_dead_letters(row.dead_letters);
+  to.set_is_full(row.is_full);
+  to.set_is_stalled(row.is_stalled);
+  to.set_dead_lettered(row.dead_lettered);
+  to.set_dropped(row.dropped);
+  to.set_rejected(row.rejected);
+  to.set_requeued(row.requeued);
+}
+
+void read_choices(const pb::SessionRow& from, SessionRow& row) {
+  row.is_counted = from.is_counted();
+  row.refuses = from.refuses();
+  row.dead_letters = from.dead_letters();
+  row.is_full = from.is_full();
+  row.is_stalled = from.is_stalled();
+  row.dead_lettered = from.dead_lettered();
+  row.dropped = from.dropped();
+  row.rejected = from.rejected();
+  row.requeued = from.requeued();
+}
+
 bool fits_u16(std::uint64_t value) { return value <= UINT16_MAX; }
 
 }  // namespace
@@ -161,6 +185,7 @@ Bytes encode(const SessionRow& row) {
   to.set_asked_before(row.asked_before.value());
   to.set_is_name_ignored(row.is_name_ignored);
   write_presence(to, row.presence);
+  write_choices(to, row);
   if (row.by_certificate) {
     to.set_by_certificate(*row.by_certificate);
   }
@@ -225,6 +250,7 @@ Result<SessionRow, RecordError> decode_session(ByteView bytes) {
   }
   row.is_name_ignored = from->is_name_ignored();
   row.presence = presence_of(from->presence());
+  read_choices(*from, row);
   if (from->has_by_certificate()) {
     row.by_certificate = from->by_certificate();
   }

@@ -53,7 +53,7 @@ void Shard::limit_expiry(std::uint32_t seconds_max) {
   sessions_.for_each([&](DurableSession& session) {
     records::SessionRow& row = session.row;
     if (row.expiry_interval_seconds <= seconds_max || row.ended ||
-        records::group_of(row.client_id)) {
+        records::group_of(row.client_id) || session.is_connector()) {
       return;
     }
     if (lanes_.attached(row.attachment)) {

@@ -58,7 +58,7 @@ void Shard::tell_crowding() {
       const DurableSession* session = sessions_.find(number);
       if (session != nullptr && !session->row.ended) {
         tell_groups(*session, standing_of(*session));
-        tell_room(*session);
+        tell_room(*session, setup_, *effects_);
       }
     }
   }
@@ -71,10 +71,11 @@ void Shard::tell_crowding() {
   }
 }
 
-void Shard::tell_room(const DurableSession& session) {
+void tell_room(const DurableSession& session, const ShardSetup& setup, Effects& effects) {
   using Room = records::ShareFreed::Room;
-  if (!setup_.is_clustered && session.connected() && !session.shared.empty()) {
-    tell(ShareFreed{session.owner(), {}, session.row.is_crowded ? Room::kNone : Room::kAgain});
+  if (!setup.is_clustered && session.connected() && !session.shared.empty()) {
+    effects.events.emplace_back(
+        ShareFreed{session.owner(), {}, session.row.is_crowded ? Room::kNone : Room::kAgain});
   }
 }
 

@@ -4,6 +4,7 @@
 
 #include "broker/records/message_record.h"
 #include "broker/records/rows/row_codec.h"
+#include "broker/shard/delivery/full_queue.h"
 #include "broker/shard/mutant.h"
 #include "broker/shard/shard.h"
 
@@ -164,6 +165,13 @@ void Shard::give_copy(Published& published, DurableSession& session, records::Qu
 
 void Shard::give_to_subscribers(const MessageRecord& message, Published& published,
                                 std::vector<Receiver>& receivers) {
+  // The order of receivers differs between replicas, and the numbers of dead letters must not.
+  const auto writers = std::partition(receivers.begin(), receivers.end(), [](const Receiver& one) {
+    return !one.session->row.dead_letters;
+  });
+  std::sort(writers, receivers.end(), [](const Receiver& a, const Receiver& b) {
+    return a.session->number < b.session->number;
+  });
   for (Receiver& receiver : receivers) {
     if (receiver.session->number <= published.served && !planted(Mutant::kSlicesStartAnew)) {
       continue;
@@ -197,6 +205,22 @@ void Shard::give(DurableSession& session, ByteView record, records::QueuedMessag
   copy.size_bytes = cost_of(record, copy);
   delivery_.give(session, std::move(copy));
   bodies_.release(body);
+}
+
+void Shard::operator()(const records::Requeue& requeue) {
+  DurableSession* session = sessions_.find(requeue.session);
+  const ByteView record = as_bytes(requeue.message);
+  BigEndianReader reader(record);
+  const auto message = records::take_record(reader);
+  if (session == nullptr || session->row.ended || session->row.requeued != requeue.after ||
+      requeue.mark == requeue.after || !message || reader.left() > 0 ||
+      !message->is_for_subscribers()) {
+    return;
+  }
+  if (SessionDelivery::sends_at_once(*session) || fits_queue(*session, cost_of(record, {}))) {
+    session->row.requeued = requeue.mark;
+    give(*session, record, {.qos = message->qos});
+  }
 }
 
 // --- QoS 2 from a client -------------------------------------------------------------------------

@@ -3,6 +3,8 @@
 #include <utility>
 
 #include "broker/records/group_list.h"
+#include "broker/routing/route_table.h"
+#include "broker/shard/delivery/full_queue.h"
 #include "broker/shard/mutant.h"
 #include "broker/shard/shard.h"
 
@@ -33,7 +35,25 @@ records::Former former_of(const DurableSession& there, const records::Open& next
 Opened opened_of(const DurableSession& session) {
   return {.owner = session.owner(),
           .session_present = session.row.session_present,
-          .serial = session.row.presence.serial};
+          .serial = session.row.presence.serial,
+          .is_counted = session.row.is_counted};
+}
+
+// Reports the route of a subscription that was made, changed or removed, if the route changes.
+void tell_route(Effects& effects, const DurableSession& session, std::string_view filter,
+                const std::optional<records::SubscriptionRecord>& before,
+                const std::optional<records::SubscriptionRecord>& after) {
+  const auto brings = [&](const std::optional<records::SubscriptionRecord>& options) {
+    return options && brings_messages({std::string(filter), *options});
+  };
+  if (brings(before) != brings(after)) {
+    effects.events.emplace_back(
+        RouteChanged{session.row.tenant, std::string(filter), brings(after), session.number});
+    if (is_announced(session, filter)) {
+      effects.events.emplace_back(RouteChanged{routing::full_queues_of(session.row.tenant),
+                                               std::string(filter), brings(after)});
+    }
+  }
 }
 
 }  // namespace
@@ -145,9 +165,14 @@ void Shard::connect(DurableSession& session, const records::Open& open) {
   session.row.connection = open.connection;
   session.row.expiry_interval_seconds = open.expiry_interval_seconds;
   expiry_seconds_max_ = std::max(expiry_seconds_max_, open.expiry_interval_seconds);
-  session.row.receive_maximum = open.receive_maximum;
+  session.row.receive_maximum =
+      open.choices.takes_nothing ? std::uint16_t{0} : open.receive_maximum;
   session.row.queue_messages_max = open.queue_messages_max;
   session.row.queue_bytes_max = open.queue_bytes_max;
+  session.row.is_counted = open.choices.is_counted;
+  session.row.refuses = open.choices.refuses;
+  session.row.dead_letters = open.choices.dead_letters;
+  review_fullness(session, sessions_, *effects_);
   session.awaits_wills = wills_.has_any_of(open.tenant, open.client_id);
   arm_will(session, open.will);
   sessions_.touch(session);
@@ -164,7 +189,7 @@ void Shard::begin_connection(DurableSession& session) {
   delivery_.begin_connection(session);
   tell_groups(session, standing_of(session));
   if (session.row.is_crowded) {
-    tell_room(session);
+    tell_room(session, setup_, *effects_);
   }
 }
 
@@ -269,7 +294,7 @@ void Shard::end_session(DurableSession& session) {
   wills_.hasten(session.number, counters_.time);
   tell(SessionEnded{session.number});
   for (const records::Subscribe::One& one : sessions_.subscriptions(session)) {
-    tell_route(session, one.filter, one.options, std::nullopt);
+    tell_route(*effects_, session, one.filter, one.options, std::nullopt);
   }
   delivery_.count_straight(session);
   tell_groups(session, MemberReport::Kind::kLeft);
@@ -289,6 +314,10 @@ void Shard::operator()(const records::Purge& purge) {
     delivery_.purge(*session, purge);
   } else if (session->row.epoch == purge.by.epoch && !session->connected() &&
              session->row.formers.empty()) {
+    // Whoever removes a connector wants to discard its backlog.
+    if (session->is_connector()) {
+      session->row.dead_letters = false;
+    }
     end_session(*session);
   }
 }
@@ -343,7 +372,7 @@ void Shard::operator()(const records::Subscribe& subscribe) {
   for (const records::Subscribe::One& one : subscribe.subscriptions) {
     const auto before = sessions_.subscription(*session, one.filter);
     sessions_.subscribe(*session, one);
-    tell_route(*session, one.filter, before, one.options);
+    tell_route(*effects_, *session, one.filter, before, one.options);
     change_member(*session, one.filter, before, one.options);
   }
 }
@@ -357,7 +386,7 @@ void Shard::operator()(const records::Unsubscribe& unsubscribe) {
   for (const std::string& filter : unsubscribe.filters) {
     const auto before = sessions_.subscription(*session, filter);
     sessions_.unsubscribe(*session, filter);
-    tell_route(*session, filter, before, std::nullopt);
+    tell_route(*effects_, *session, filter, before, std::nullopt);
     change_member(*session, filter, before, std::nullopt);
   }
 }
@@ -370,17 +399,6 @@ void Shard::change_member(const DurableSession& session, std::string_view filter
     tell_group(session, filter, *after, {.kind = standing_of(session)});
   } else if (before) {
     tell_group(session, filter, *before, {.kind = MemberReport::Kind::kLeft});
-  }
-}
-
-void Shard::tell_route(const DurableSession& session, std::string_view filter,
-                       const std::optional<records::SubscriptionRecord>& before,
-                       const std::optional<records::SubscriptionRecord>& after) {
-  const auto brings = [&](const std::optional<records::SubscriptionRecord>& options) {
-    return options && brings_messages({std::string(filter), *options});
-  };
-  if (brings(before) != brings(after)) {
-    tell(RouteChanged{session.row.tenant, std::string(filter), brings(after), session.number});
   }
 }
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "broker/shard/delivery/full_queue.h"
 #include "broker/shard/mutant.h"
 
 namespace godwit::shard {
@@ -18,6 +19,8 @@ using records::WindowState;
 namespace {
 
 constexpr std::size_t kPacketIdsMax = 65'535;
+// A connector's queue may be huge, but what is in flight is in the memory of its node.
+constexpr std::uint64_t kConnectorWindowBytesMax = std::uint64_t{16} << 20U;
 
 // MQTT-4.6.0-4: PUBRELs have the order of their PUBRECs.
 void resend_pubrels(const DurableSession& session, Effects& effects) {
@@ -37,6 +40,33 @@ void resend_pubrels(const DurableSession& session, Effects& effects) {
 // extra capacity only once; otherwise the window would grow with each connection.
 std::size_t window_max(const DurableSession& session) {
   return std::min<std::size_t>(kPacketIdsMax, 2 * std::size_t{session.row.receive_maximum});
+}
+
+Delivery delivery_of(const DurableSession& session, const InFlight& entry,
+                     const Bodies::View& body) {
+  return {.owner = session.owner(),
+          .sequence = entry.sequence,
+          .packet_id = entry.row.packet_id,
+          .dup = entry.row.dup,
+          .qos = entry.row.message.qos,
+          .retain = entry.row.message.retain,
+          .identifiers = entry.row.message.identifiers,
+          .record = body.record,
+          .time = body.time};
+}
+
+WindowState state_ended_by(AckKind kind, WindowState present) {
+  switch (kind) {
+    case AckKind::kPuback:
+    case AckKind::kPubackRefused:
+      return WindowState::kAwaitPuback;
+    case AckKind::kPubcomp:
+      return WindowState::kAwaitPubcomp;
+    case AckKind::kPubrecRefused:
+      return WindowState::kAwaitPubrec;
+    default:
+      return present;
+  }
 }
 
 }  // namespace
@@ -72,19 +102,23 @@ void SessionDelivery::give(DurableSession& session, QueuedMessage message) {
 
 void SessionDelivery::put_in_queue(DurableSession& session, QueueRow row) {
   const std::uint64_t size = row.message.size_bytes;
-  const auto fits = [&] {
-    return session.queue.size() < session.row.queue_messages_max &&
-           session.row.queued_bytes + size <= session.row.queue_bytes_max;
-  };
+  const bool drops = !session.row.refuses;
   // The message would not fit even into an empty queue.
-  if (size > session.row.queue_bytes_max || session.row.queue_messages_max == 0) {
+  if (drops && (size > session.row.queue_bytes_max || session.row.queue_messages_max == 0)) {
     drop_for_room(session, row.message);
     return;
   }
-  if (!fits() && give_back(session, row.message)) {
+  // A group would offer a message for ever that is too large for the empty queue.
+  const bool is_over = !fits_queue(session, size) && !session.queue.empty();
+  if (is_over && give_back(session, row.message)) {
     return;
   }
-  while (!fits()) {
+  if (is_over && !drops && letters_.is_of_a_shard(row.message)) {
+    ++effects_->dead_letters_lost;
+    drop_for_room(session, row.message);
+    return;
+  }
+  while (drops && !fits_queue(session, size)) {
     const auto oldest = pop(session);
     if (!oldest) {
       return;
@@ -100,6 +134,9 @@ void SessionDelivery::put_in_queue(DurableSession& session, QueueRow row) {
   ++queued.unwritten;
   queued.bytes += static_cast<std::int64_t>(size);
   queued.bounds[session.slot.value()] = static_cast<std::uint32_t>(session.queue.size());
+  if (!drops) {
+    review_fullness(session, sessions_, *effects_);
+  }
 }
 
 std::optional<QueueRow> SessionDelivery::pop(DurableSession& session) {
@@ -111,6 +148,9 @@ std::optional<QueueRow> SessionDelivery::pop(DurableSession& session) {
   session.row.queued_bytes -= row.message.size_bytes;
   --sessions_.queued().messages;
   sessions_.queued().bytes -= static_cast<std::int64_t>(row.message.size_bytes);
+  if (session.row.is_full) {
+    review_fullness(session, sessions_, *effects_);
+  }
   return row;
 }
 
@@ -120,7 +160,8 @@ bool SessionDelivery::has_room(const DurableSession& session) {
   return session.deliverable() && session.to_resend == 0 &&
          session.used < session.row.receive_maximum &&
          session.window.size() < window_max(session) &&
-         session.window_bytes < session.row.queue_bytes_max;
+         session.window_bytes < session.row.queue_bytes_max &&
+         (session.window_bytes < kConnectorWindowBytesMax || !session.is_connector());
 }
 
 void SessionDelivery::begin_connection(DurableSession& session) {
@@ -146,6 +187,9 @@ void SessionDelivery::begin_connection(DurableSession& session) {
 void SessionDelivery::fill(DurableSession& session) {
   resend(session);
   while (!session.queue.empty() && has_room(session)) {
+    if (session.row.dead_letters && letters_.stalls(session)) {
+      return;
+    }
     auto row = pop(session);
     if (!row) {
       return;
@@ -174,7 +218,8 @@ void SessionDelivery::purge(DurableSession& session, const records::Purge& purge
   sessions_.touch(session);
   for (std::uint32_t left = purge.messages_max; left > 0 && !session.queue.empty(); --left) {
     const QueueRow* first = session.queue.front(sessions_.store_of(session));
-    if (first == nullptr || first->sequence >= purge.before) {
+    if (first == nullptr || first->sequence >= purge.before ||
+        (session.row.dead_letters && letters_.is_busy())) {
       break;
     }
     drop(session, pop(session)->message, "cleared");
@@ -200,9 +245,10 @@ void SessionDelivery::trace_drop(const DurableSession& session, const QueuedMess
   }
 }
 
-void SessionDelivery::drop(const DurableSession& session, const QueuedMessage& message,
+void SessionDelivery::drop(DurableSession& session, const QueuedMessage& message,
                            std::string_view reason) {
   trace_drop(session, message, reason);
+  letters_.note_drop(session, message, reason, *effects_);
   if (auto share = share_of(message)) {
     ++finished_[{session.number, *share}];
     if (session.connected()) {
@@ -276,19 +322,6 @@ void SessionDelivery::deliver(DurableSession& session, InFlight& entry, bool dup
   }
 }
 
-Delivery SessionDelivery::delivery_of(const DurableSession& session, const InFlight& entry,
-                                      const Bodies::View& body) {
-  return {.owner = session.owner(),
-          .sequence = entry.sequence,
-          .packet_id = entry.row.packet_id,
-          .dup = entry.row.dup,
-          .qos = entry.row.message.qos,
-          .retain = entry.row.message.retain,
-          .identifiers = entry.row.message.identifiers,
-          .record = body.record,
-          .time = body.time};
-}
-
 void SessionDelivery::tell_again(const DurableSession& session, Effects& effects) {
   resend_pubrels(session, effects);
   for (const InFlight& entry : session.window) {
@@ -343,25 +376,20 @@ void SessionDelivery::acknowledge(DurableSession& session, Ack ack) {
     receive_pubrec(session, entry, ack.packet_id);
     return;
   }
-  if (ack.kind >= AckKind::kNotAllowed) {
+  if (ack.kind >= AckKind::kNotAllowed && ack.kind <= AckKind::kAskAgain) {
     hand_on(session, entry, ack.kind);
     return;
   }
   if (entry == session.window.end()) {
     return;
   }
-  const WindowState expected = ack.kind == AckKind::kPuback    ? WindowState::kAwaitPuback
-                               : ack.kind == AckKind::kPubcomp ? WindowState::kAwaitPubcomp
-                               : ack.kind == AckKind::kSettled ? entry->row.state
-                                                               : WindowState::kAwaitPubrec;
+  const WindowState expected = state_ended_by(ack.kind, entry->row.state);
   if (entry->row.state != expected) {
     effects_->events.emplace_back(WrongAck{session.owner(), ack.packet_id});
     return;
   }
-  // Only an operator settles the message of a client, by clearing an HTTP queue.
-  if (ack.kind == AckKind::kSettled && !is_of_group(session.row.client_id)) {
-    trace_drop(session, entry->row.message, "cleared");
-    ++effects_->dropped.cleared;
+  if (ack.kind > AckKind::kPubcomp) {
+    count_ending(session, *entry, ack.kind);
   }
   if (expected == WindowState::kAwaitPubcomp) {
     // Until PUBCOMP, a message uses the quota of the connection that sent it (section 4.9).
@@ -375,10 +403,26 @@ void SessionDelivery::acknowledge(DurableSession& session, Ack ack) {
   }
 }
 
+void SessionDelivery::count_ending(DurableSession& session, const InFlight& entry, AckKind kind) {
+  if (entry.row.state == WindowState::kAwaitPubcomp || is_of_group(session.row.client_id)) {
+    return;
+  }
+  if (kind == AckKind::kSettled) {
+    // Only an operator settles the message of a client, by clearing an HTTP queue.
+    trace_drop(session, entry.row.message, "cleared");
+    letters_.note_drop(session, entry.row.message, "cleared", *effects_);
+    ++effects_->dropped.cleared;
+  } else if (kind == AckKind::kTooLarge) {
+    letters_.note_drop(session, entry.row.message, "too_large", *effects_);
+  } else if (session.row.is_counted) {
+    ++(kind == AckKind::kDenied ? session.row.dropped : session.row.rejected);
+  }
+}
+
 void SessionDelivery::acknowledge_late(DurableSession& session, Ack ack) {
   const Place entry = find(session, ack.packet_id);
-  if (ack.kind == AckKind::kPuback && entry != session.window.end() &&
-      entry->row.state == WindowState::kAwaitPuback) {
+  if ((ack.kind == AckKind::kPuback || ack.kind == AckKind::kPubackRefused) &&
+      entry != session.window.end() && entry->row.state == WindowState::kAwaitPuback) {
     acknowledge(session, ack);
   }
 }

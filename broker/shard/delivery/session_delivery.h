@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "broker/records/message_record.h"
+#include "broker/shard/delivery/dead_letters.h"
 #include "broker/shard/effects.h"
 #include "broker/shard/state/bodies.h"
 #include "broker/shard/state/sessions.h"
@@ -30,8 +31,8 @@ namespace godwit::shard {
 class SessionDelivery {
  public:
   SessionDelivery(const records::Keys& keys, Sessions& sessions, Bodies& bodies,
-                  StateWriter& writer)
-      : keys_(keys), sessions_(sessions), bodies_(bodies), writer_(writer) {}
+                  StateWriter& writer, DeadLetters& letters)
+      : keys_(keys), sessions_(sessions), bodies_(bodies), writer_(writer), letters_(letters) {}
 
   // Begins an entry, whose effects go to `effects`.
   void begin_entry(records::ShardTime now, Effects& effects);
@@ -48,10 +49,14 @@ class SessionDelivery {
   // connection may still act for the session (P-4, E-070).
   void begin_connection(DurableSession& session);
 
+  // Sends the queued messages that fit. The session must be deliverable.
+  void fill(DurableSession& session);
+
   // Resends the packets that the current connection was sent and has not acknowledged.
   void tell_again(const DurableSession& session, Effects& effects);
 
-  // Drops the queued messages that `purge` names. Messages in flight stay.
+  // Drops the queued messages that `purge` names. Messages in flight stay, and so do those whose
+  // dead letters have to wait.
   void purge(DurableSession& session, const records::Purge& purge);
 
   // Shows the drop of a message to the traces that follow its session or topic.
@@ -95,13 +100,10 @@ class SessionDelivery {
   // Assigns the next free packet id (MQTT-2.2.1-4).
   [[nodiscard]] static mqtt::PacketId next_packet_id(DurableSession& session);
   [[nodiscard]] static bool has_room(const DurableSession& session);
-  void fill(DurableSession& session);
   void resend(DurableSession& session);
   // Puts the message into the window with the next free packet id, and sends it.
   void put_in_window(DurableSession& session, records::QueueRow row);
   void deliver(DurableSession& session, InFlight& entry, bool dup);
-  [[nodiscard]] static Delivery delivery_of(const DurableSession& session, const InFlight& entry,
-                                            const Bodies::View& body);
   // Takes the oldest message from the queue. Returns nothing if it cannot be read.
   std::optional<records::QueueRow> pop(DurableSession& session);
   void put_in_queue(DurableSession& session, records::QueueRow row);
@@ -110,7 +112,7 @@ class SessionDelivery {
   bool give_back(DurableSession& session, const records::QueuedMessage& message);
   // Gives the message back to its shared group, which may then give this member another.
   void leave_to_others(const DurableSession& session, records::QueuedMessage message);
-  // Applies an acknowledgement whose kind is AckKind::kNotAllowed or a later enumerator.
+  // Applies an acknowledgement whose kind is from AckKind::kNotAllowed to kAskAgain.
   void hand_on(DurableSession& session, Place entry, records::AckKind kind);
   // Marks the messages that the group has set aside to be offered once more. `group.aside` is set.
   void ask_again(DurableSession& group);
@@ -121,6 +123,8 @@ class SessionDelivery {
   // Frees the message's place in the send quota, and releases its body.
   void release_message(DurableSession& session, InFlight& entry);
   void remove(DurableSession& session, Place entry);
+  // Accounts for a message that leaves the window, unless its client has accepted it.
+  void count_ending(DurableSession& session, const InFlight& entry, records::AckKind kind);
   void receive_pubrec(DurableSession& session, Place entry, mqtt::PacketId packet_id);
   // Says whether the message came from a shared group that the session has left or is barred from.
   [[nodiscard]] bool is_unwanted(const DurableSession& session, const records::QueueRow& row,
@@ -128,7 +132,7 @@ class SessionDelivery {
   // Returns the filter of the shared subscription that brought the message, if there is one.
   [[nodiscard]] std::optional<std::string> share_of(const records::QueuedMessage& message) const;
   // Drops a message. If it came from a shared group, the group may give this member another.
-  void drop(const DurableSession& session, const records::QueuedMessage& message,
+  void drop(DurableSession& session, const records::QueuedMessage& message,
             std::string_view reason);
   void drop_for_room(DurableSession& session, const records::QueuedMessage& message);
 
@@ -136,6 +140,7 @@ class SessionDelivery {
   Sessions& sessions_;
   Bodies& bodies_;
   StateWriter& writer_;
+  DeadLetters& letters_;
   records::ShardTime now_;
   Effects* effects_ = nullptr;  // Effects of the entry that is being applied.
   std::vector<records::QueuedMessage> unwanted_;

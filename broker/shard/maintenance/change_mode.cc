@@ -19,8 +19,22 @@ records::Entry last_entry(const Shard& shard, const ModeChange& change) {
   return entry;
 }
 
+records::Entry new_lives_entry(Shard& shard) {
+  records::Entry entry;
+  for (const DurableSession* session : shard.sessions().connectors()) {
+    for (records::Subscribe::One& one : shard.sessions().subscriptions(*session)) {
+      if (one.filter.starts_with("$connector/life/")) {
+        entry.commands.emplace_back(
+            records::Unsubscribe{{session->number, session->row.epoch}, {std::move(one.filter)}});
+      }
+    }
+  }
+  return entry;
+}
+
 records::Entry release_entry(Shard& shard, const ModeChange& change) {
-  records::Entry entry{.time = change.time};
+  records::Entry entry = new_lives_entry(shard);
+  entry.time = change.time;
   shard.sessions().for_each([&](const DurableSession& session) {
     for (const auto& [packet_id, row] : session.received_qos2) {
       entry.commands.emplace_back(

@@ -25,8 +25,13 @@ using GroupSet = std::set<std::pair<TenantId, records::GroupId>>;
 // Returns the last entry of the former mode. It ends all attachments, because node ids begin anew.
 [[nodiscard]] records::Entry last_entry(const Shard& shard, const ModeChange& change);
 
+// Returns an entry that removes the name of each connector's queue. A state that has lost entries
+// uses sequences again, and under the old name a target would skip those messages as known.
+[[nodiscard]] records::Entry new_lives_entry(Shard& shard);
+
 // Returns an entry that releases the packet ids of all QoS 2 publishes. A restored state needs it:
 // clients have released them since the backup, and a new message with such an id would be dropped.
+// The entry includes that of `new_lives_entry`.
 [[nodiscard]] records::Entry release_entry(Shard& shard, const ModeChange& change);
 
 // Returns the first entry of the new mode, which subscribes each member of a group again. In a

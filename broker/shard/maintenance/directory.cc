@@ -103,6 +103,20 @@ session::QueueFacts Directory::waiting_in(std::uint64_t group) {
   return waiting;
 }
 
+std::optional<records::ShardTime> Directory::oldest_time(const DurableSession& session) const {
+  const auto time_of = [&](const records::QueuedMessage& message) {
+    const auto body = shard_.bodies_.read(message.body);
+    return body ? std::optional(body->time) : std::nullopt;
+  };
+  for (const InFlight& entry : session.window) {
+    if (entry.row.state != records::WindowState::kAwaitPubcomp) {
+      return time_of(entry.row.message);
+    }
+  }
+  const auto first = session.queue.peek(shard_.sessions_.store_of(session), 1);
+  return first.empty() ? std::nullopt : time_of(first.front().message);
+}
+
 // --- one session ---------------------------------------------------------------------------------
 
 session::QueueFacts Directory::queue() const {

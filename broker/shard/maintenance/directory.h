@@ -22,6 +22,8 @@ class Directory final : public session::SessionDirectory, private session::Sessi
   [[nodiscard]] std::vector<std::uint32_t> matching(mqtt::TopicName topic, std::uint32_t from,
                                                     std::uint32_t end) const override;
   [[nodiscard]] session::QueueFacts waiting_in(std::uint64_t group) override;
+  // Returns when the shard got the first message of the window or the queue, if there is one.
+  [[nodiscard]] std::optional<records::ShardTime> oldest_time(const DurableSession& session) const;
 
  private:
   [[nodiscard]] const SessionView* show(const DurableSession* session);

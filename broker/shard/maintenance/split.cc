@@ -97,7 +97,7 @@ class Splitter {
     reader_.read_all(Table::kShard, keys_.due_wills(), &records::decode_due_will,
                      [&](ByteView key, const records::DueWillRow& will) {
                        put(place_of(will.tenant, will.client_id), Table::kShard, key,
-                           records::encode(will));
+                           records::encode(will), as_bytes(will.message));
                      });
   }
 

@@ -9,6 +9,7 @@
 #include <string>
 
 #include "base/containers/fifo.h"
+#include "broker/mqtt/text/connector_names.h"
 #include "broker/records/rows/row.h"
 #include "broker/routing/topic_index.h"
 #include "broker/session/subscription_list.h"
@@ -76,6 +77,9 @@ struct DurableSession {
   // connection has to wait for them too (P-9).
   [[nodiscard]] bool waits_for_formers() const {
     return !connected() && row.expiry_interval_seconds == 0 && !row.formers.empty();
+  }
+  [[nodiscard]] bool is_connector() const {
+    return row.is_counted && row.user_name == mqtt::kConnectorUser;
   }
   [[nodiscard]] Owner owner() const { return {row.attachment, row.connection, number, row.epoch}; }
   [[nodiscard]] Fence fence_of(const records::Former& former) const {

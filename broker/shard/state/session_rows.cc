@@ -80,12 +80,6 @@ void Sessions::flush_session(DurableSession& session, storage::Batch& to) {
 
 void Sessions::load(SessionNumber last) {
   last_ = last;
-  load_sessions();
-  find_asides();
-  load_their_rows();
-}
-
-void Sessions::load_sessions() {
   reader_.read_all(
       Table::kSession, keys_.sessions(), &records::decode_session,
       [&](ByteView key, records::SessionRow row) {
@@ -98,13 +92,15 @@ void Sessions::load_sessions() {
         session->row = std::move(row);
         session->stored = true;
         if (session->row.ended) {
-          ended_.insert(session->number);
+          (session->row.dead_letters ? ended_with_letters_ : ended_).insert(session->number);
         } else {
           queued_.messages += static_cast<std::int64_t>(session->queue.size());
           queued_.bytes += static_cast<std::int64_t>(session->row.queued_bytes);
         }
         add(std::move(session));
       });
+  find_asides();
+  load_their_rows();
 }
 
 DurableSession* Sessions::owner_of(ByteView key) {

@@ -188,6 +188,9 @@ DurableSession& Sessions::add(std::unique_ptr<DurableSession> session) {
     groups_ += is_of_group(session->row.client_id) ? 1 : 0;
     connected_ += session->connected() && !is_of_group(session->row.client_id) ? 1 : 0;
     id_bytes_ += session->row.client_id.size();
+    if (session->row.user_name == mqtt::kConnectorUser) {
+      connectors_.push_back(session.get());
+    }
   }
   if (session->connected()) {
     by_owner_.emplace(session->row.attachment, session->number);
@@ -230,6 +233,10 @@ void Sessions::attach(DurableSession& session, records::Attachment attachment) {
   session.row.attachment = attachment;
   if (session.connected()) {
     by_owner_.emplace(attachment, session.number);
+    if (session.row.user_name == mqtt::kConnectorUser &&
+        std::ranges::count(connectors_, &session) == 0) {
+      connectors_.push_back(&session);
+    }
   }
   connected_ += counts && session.connected() ? 1 : 0;
 }
@@ -249,6 +256,7 @@ void Sessions::end(DurableSession& session) {
   queued_.bytes -= static_cast<std::int64_t>(session.row.queued_bytes);
   attach(session, {});
   session.row.ended = true;
+  std::erase(connectors_, &session);
   session.row.formers.clear();
   session.row.will.reset();
   by_key_.erase(session::make_key(hash_key_, session.row.tenant, session.row.client_id));
@@ -270,13 +278,14 @@ void Sessions::end(DurableSession& session) {
     group_index_.erase(session.group_filter, session.slot);
     session.members = nullptr;
   }
-  ended_.insert(session.number);
+  (session.row.dead_letters ? ended_with_letters_ : ended_).insert(session.number);
   touch(session);
 }
 
-bool Sessions::take_back(std::size_t rows, const LetGo& let_go) {
-  while (!ended_.empty()) {
-    DurableSession& session = *by_number_.at(*ended_.begin());
+bool Sessions::take_back(bool of_letters, std::size_t rows, const LetGo& let_go) {
+  std::set<SessionNumber>& ended = of_letters ? ended_with_letters_ : ended_;
+  while (!ended.empty()) {
+    DurableSession& session = *by_number_.at(*ended.begin());
     if (!take_back(session, rows, let_go)) {
       touch(session);
       return true;
@@ -286,8 +295,8 @@ bool Sessions::take_back(std::size_t rows, const LetGo& let_go) {
     }
     by_slot_[session.slot.value()] = nullptr;
     free_slots_.push_back(session.slot.value());
-    by_number_.erase(*ended_.begin());
-    ended_.erase(ended_.begin());
+    by_number_.erase(*ended.begin());
+    ended.erase(ended.begin());
   }
   return false;
 }

@@ -91,11 +91,14 @@ class Sessions {
   // Lets match_groups() find the group by this filter.
   void find_group_by(DurableSession& group, std::string_view filter);
 
-  // Passes up to `rows` messages of ended sessions to `let_go`. Returns false if none are left.
-  using LetGo = std::function<void(const DurableSession& session,
-                                   const records::QueuedMessage& message, bool in_flight)>;
-  bool take_back(std::size_t rows, const LetGo& let_go);
-  [[nodiscard]] bool has_ended() const { return !ended_.empty(); }
+  // Passes up to `rows` messages of ended sessions to `let_go`. With `of_letters`, these are the
+  // sessions that make dead letters, and otherwise the others. Returns false if none are left.
+  using LetGo = std::function<void(DurableSession& session, const records::QueuedMessage& message,
+                                   bool in_flight)>;
+  bool take_back(bool of_letters, std::size_t rows, const LetGo& let_go);
+  [[nodiscard]] bool has_ended(bool of_letters = false) const {
+    return !(of_letters ? ended_with_letters_ : ended_).empty();
+  }
 
   // Returns the members of a shared group in a cluster. `group` is the group's session.
   [[nodiscard]] static Members& members_of(DurableSession& group);
@@ -111,6 +114,8 @@ class Sessions {
   [[nodiscard]] std::size_t size() const { return by_key_.size() - groups_; }
   // Counts the sessions whose client is not connected.
   [[nodiscard]] std::size_t absent_count() const { return size() - connected_; }
+  // Returns the sessions of connectors that have not ended, in no order.
+  [[nodiscard]] const std::vector<DurableSession*>& connectors() const { return connectors_; }
   [[nodiscard]] Queued& queued() { return queued_; }
   // Counts the subscriptions of all sessions, without shared subscriptions.
   [[nodiscard]] std::size_t subscription_count() const { return index_.size(); }
@@ -133,7 +138,6 @@ class Sessions {
   DurableSession& add(std::unique_ptr<DurableSession> session);
   // Makes the receivers of `matches_`, in which the matches of a session are neighbours.
   [[nodiscard]] std::vector<Receiver>& merge_matches(std::uint64_t publisher);
-  void load_sessions();
   // Loads subscriptions, members, windows and received packet ids.
   void load_their_rows();
   void find_asides();
@@ -161,12 +165,14 @@ class Sessions {
   std::size_t id_bytes_ = 0;      // Total size of the client ids in `by_key_`.
   std::size_t shared_bytes_ = 0;  // Memory of shared subscriptions.
   std::vector<DurableSession*> by_slot_;
+  std::vector<DurableSession*> connectors_;
   std::vector<bool> has_shared_;  // The session of a slot has had a shared subscription.
   std::vector<std::uint32_t> free_slots_;
   routing::TopicIndex index_;
   routing::TopicIndex group_index_;  // Sessions of shared groups in a cluster, by filter.
   std::set<std::pair<records::Attachment, records::SessionNumber>> by_owner_;
   std::set<records::SessionNumber> ended_;
+  std::set<records::SessionNumber> ended_with_letters_;
   std::vector<records::SessionNumber> dirty_;
   std::vector<routing::Match> matches_;
   std::vector<Receiver> receivers_;

@@ -13,6 +13,19 @@ using records::ShardTime;
 using records::WillNumber;
 using storage::Table;
 
+namespace {
+
+std::size_t letter_cost(const DueWillRow& will) {
+  constexpr std::size_t kListedBytes = 512;
+  if (!records::is_dead_letter(will)) {
+    return 0;
+  }
+  return kListedBytes + will.client_id.size() +
+         (will.message.empty() ? 0 : records::whole_size(as_bytes(will.message)));
+}
+
+}  // namespace
+
 void Wills::save(WillNumber number, const DueWillRow& will) {
   writer_.put(Table::kShard, keys_.due_will(number), records::encode(will));
 }
@@ -27,8 +40,11 @@ void Wills::insert(WillNumber number, DueWillRow will) {
   if (will.places == 0) {
     waiting_.emplace(will.due, number);
   }
-  by_session_.emplace(will.session, number);
-  clients_.insert(client_of(will));
+  letter_bytes_ += letter_cost(will);
+  if (!records::is_dead_letter(will)) {
+    by_session_.emplace(will.session, number);
+    clients_.insert(client_of(will));
+  }
   wills_.emplace(number, std::move(will));
 }
 
@@ -36,13 +52,19 @@ void Wills::forget(WillNumber number) {
   const auto found = wills_.find(number);
   bytes_ -= bytes_of(found->second);
   waiting_.erase({found->second.due, number});
-  by_session_.erase({found->second.session, number});
-  clients_.erase(clients_.find(client_of(found->second)));
+  letter_bytes_ -= letter_cost(found->second);
+  if (by_session_.erase({found->second.session, number}) > 0) {
+    clients_.erase(clients_.find(client_of(found->second)));
+  }
   wills_.erase(found);
   writer_.remove(Table::kShard, keys_.due_will(number));
 }
 
 void Wills::add(WillNumber number, DueWillRow will) {
+  if (const auto ref =
+          records::is_dead_letter(will) ? records::ref_in(as_bytes(will.message)) : std::nullopt) {
+    payloads_.add(Table::kShard, keys_.due_will(number), *ref);
+  }
   if (!planted(Mutant::kWillNotWritten)) {
     writer_.put_new(Table::kShard, keys_.due_will(number), records::encode(will));
   }
@@ -98,7 +120,10 @@ const DueWillRow* Wills::to_publish(WillNumber number, ShardTime now) const {
 void Wills::published(WillNumber number, std::uint32_t places) {
   DueWillRow& will = wills_.at(number);
   bytes_ -= will.message.size();
-  will.message.clear();
+  letter_bytes_ -= letter_cost(will);
+  std::string().swap(will.message);
+  letter_bytes_ += letter_cost(will);
+  payloads_.remove(Table::kShard, keys_.due_will(number));
   will.places = places;
   waiting_.erase({will.due, number});  // A restart puts a due will into `waiting_` again.
   save(number, will);

@@ -1,6 +1,7 @@
 // Wills holds the wills of connections that have ended. A will waits until it is due, and then
 // until it is published (P-5). It is remembered until it has arrived at all destinations, so that
-// the next messages of its client cannot overtake it.
+// the next messages of its client cannot overtake it. Dead letters take the same way, but no
+// client waits for them.
 //
 // The shard owns this object and uses it on the shard's thread.
 #pragma once
@@ -12,9 +13,11 @@
 #include <utility>
 #include <vector>
 
+#include "broker/records/commands/dead_letter.h"
 #include "broker/records/rows/keys.h"
 #include "broker/records/rows/row.h"
 #include "broker/shard/effects.h"
+#include "broker/shard/store/payload_uses.h"
 #include "broker/shard/store/state_reader.h"
 #include "broker/shard/store/state_writer.h"
 
@@ -22,8 +25,8 @@ namespace godwit::shard {
 
 class Wills {
  public:
-  Wills(const records::Keys& keys, StateReader& reader, StateWriter& writer)
-      : keys_(keys), reader_(reader), writer_(writer) {}
+  Wills(const records::Keys& keys, StateReader& reader, StateWriter& writer, PayloadUses& payloads)
+      : keys_(keys), reader_(reader), writer_(writer), payloads_(payloads) {}
   void load();
 
   void add(records::WillNumber number, records::DueWillRow will);
@@ -50,13 +53,15 @@ class Wills {
   [[nodiscard]] std::optional<records::ShardTime> next_due() const;
   // Returns the approximate memory of all wills.
   [[nodiscard]] std::size_t bytes() const { return bytes_; }
+  // Returns the cost of the dead letters that have not arrived. It is equal on all replicas.
+  [[nodiscard]] std::size_t letter_bytes() const { return letter_bytes_; }
   // Returns the wills that are due and not published, for a new leader.
   [[nodiscard]] std::vector<WillDue> due() const;
   // Visits the number and the row of each will that is not published yet, due or not.
   template <class Visit>
   void for_each_unpublished(Visit visit) const {
     for (const auto& [number, will] : wills_) {
-      if (will.places == 0) {
+      if (will.places == 0 && !records::is_dead_letter(will)) {
         visit(number, will);
       }
     }
@@ -82,8 +87,10 @@ class Wills {
   const records::Keys& keys_;
   StateReader& reader_;
   StateWriter& writer_;
+  PayloadUses& payloads_;
 
   std::size_t bytes_ = 0;
+  std::size_t letter_bytes_ = 0;
   std::map<records::WillNumber, records::DueWillRow> wills_;
   std::set<std::pair<records::SessionNumber, records::WillNumber>> by_session_;
   std::multiset<Client> clients_;

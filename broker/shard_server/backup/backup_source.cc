@@ -38,7 +38,10 @@ Result<void> BackupSource::read_shard(const storage::Reader& rows, raft::LogInde
   }
   needs_scale_level_ = needs_scale_level_ || !payloads_.empty() ||
                        shard.lanes().has_slices_left() || shard.outboxes().has_ordered() ||
-                       !shard.lanes().enrolled().empty();
+                       !shard.lanes().enrolled().empty() || shard.wills().letter_bytes() > 0;
+  shard.sessions().for_each([&](const shard::DurableSession& session) {
+    needs_scale_level_ = needs_scale_level_ || session.row.is_counted;
+  });
   std::vector<LaneEnds> lanes = replay.lanes();
   shards_.push_back({replay.finish(), std::move(lanes)});
   return {};

@@ -24,6 +24,7 @@ struct Size {
   std::size_t operator()(const records::Qos2Receive& receive) const {
     return receive.message.size() + of(receive.destinations);
   }
+  std::size_t operator()(const records::Requeue& requeue) const { return requeue.message.size(); }
   std::size_t operator()(const records::WillFire& fire) const { return of(fire.destinations); }
   std::size_t operator()(const records::AwaitArrival& await) const { return of(await.outboxes); }
   std::size_t operator()(const records::Open& open) const {

@@ -59,6 +59,8 @@ class Probe {
     not_authorized_->add(static_cast<std::int64_t>(effects.dropped.not_authorized));
     cleared_->add(static_cast<std::int64_t>(effects.dropped.cleared));
     session_ended_->add(static_cast<std::int64_t>(effects.dropped.session_ended));
+    dead_letters_->add(static_cast<std::int64_t>(effects.dead_letters));
+    dead_letters_lost_->add(static_cast<std::int64_t>(effects.dead_letters_lost));
     returned_->add(static_cast<std::int64_t>(effects.returned));
     sessions_expired_->add(static_cast<std::int64_t>(effects.sessions_expired));
     sessions_abandoned_->add(static_cast<std::int64_t>(effects.sessions_abandoned));
@@ -109,6 +111,8 @@ class Probe {
   Metric* session_ended_;
   Metric* node_full_;
   Metric* overtaken_;
+  Metric* dead_letters_;
+  Metric* dead_letters_lost_;
   Metric* returned_;
   Metric* relayed_;
   Metric* node_routes_differed_;

@@ -10,6 +10,15 @@
 
 namespace godwit::shard_server {
 
+namespace {
+
+bool knows_queue_choices(const ServerIdentity& identity) {
+  return identity.level >= membership::kScaleLevel ||
+         (identity.is_in_memory && !identity.is_clustered);
+}
+
+}  // namespace
+
 Leadership::Leadership(const Needs& needs, raft::LogIndex last, Instant now)
     : needs_(needs),
       leads_from_(last),
@@ -60,6 +69,9 @@ void Leadership::propose_uncounted(records::PublishBatch batch) {
 
 void Leadership::open(Request request, NodeId asker, bool has_lease, Answers& answers) {
   auto& command = std::get<records::Open>(request.command);
+  if (!knows_queue_choices(needs_.identity)) {
+    command.choices = {};
+  }
   const shard::DurableSession* there = shard().sessions().find(command.tenant, command.client_id);
   if (auto event = registrar_.answer_of(command, there, asker, has_lease)) {
     answers.tell(request.from, Told{shard().id(), *std::move(event)}, asker);
@@ -73,7 +85,8 @@ void Leadership::open(Request request, NodeId asker, bool has_lease, Answers& an
   const bool is_asked_again = there != nullptr && is_open(command, *there);
   // P-17: a new user does not resume the session of an earlier one with the same name.
   if (there != nullptr && command.namesake_until != records::Epoch() &&
-      there->row.epoch <= command.namesake_until && there->row.by_certificate != true) {
+      there->row.epoch <= command.namesake_until && there->row.by_certificate != true &&
+      command.user_name != mqtt::kConnectorUser) {
     command.clean_start = true;
   }
   command.gone_user_name = registrar_.gone_user_of(command, there);
@@ -88,6 +101,11 @@ void Leadership::take(Request request, NodeId asker, bool is_asked_again, Answer
   };
   if (bytes > needs_.limits.record_bytes_max) {
     refuse(Refusal::kTooLarge);
+    return;
+  }
+  if (std::holds_alternative<records::Requeue>(request.command) &&
+      !knows_queue_choices(needs_.identity)) {
+    refuse(Refusal::kUnavailable);
     return;
   }
   if (refused_publishers_.includes(request.command) ||
@@ -169,6 +187,9 @@ bool Leadership::is_due(Instant now) const {
 void Leadership::complete(records::Entry& entry) {
   for (records::Command& command : entry.commands) {
     auto* opens = std::get_if<records::Open>(&command);
+    if (opens != nullptr && opens->registered != records::Epoch()) {
+      opens->choices = {};  // A client with choices is registered only below their feature level.
+    }
     if (opens != nullptr && opens->attachment == records::Attachment()) {
       opens->attachment = attachment_;
     } else if (auto* acks = std::get_if<records::Acks>(&command)) {

@@ -21,7 +21,7 @@ using records::OpenRefusal;
 // Returns true if the connection leaves no session, will or event behind.
 [[nodiscard]] bool is_clean(const Open& open) {
   return open.clean_start && open.expiry_interval_seconds == 0 && !open.will &&
-         !open.announced_address;
+         !open.announced_address && !open.choices.is_counted;
 }
 
 }  // namespace

@@ -3,6 +3,8 @@
 #include <cstdlib>
 
 #include "broker/records/message_record.h"
+#include "broker/routing/route_table.h"
+#include "broker/shard/delivery/full_queue.h"
 #include "broker/shard_server/common/mutant.h"
 
 namespace godwit::shard_server {
@@ -12,6 +14,9 @@ void for_each_route_of(shard::Shard& shard, const std::function<void(const Route
     for (const records::Subscribe::One& one : shard.sessions().subscriptions(session)) {
       if (shard::brings_messages(one)) {
         visit({shard.id(), session.row.tenant, one.filter, true});
+        if (shard::is_announced(session, one.filter)) {
+          visit({shard.id(), routing::full_queues_of(session.row.tenant), one.filter, true});
+        }
       }
     }
   });

@@ -1,0 +1,26 @@
+// A dead letter is a dropped message under another topic (docs/internals/full-queues.md).
+//
+// Pure; thread: any.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "broker/mqtt/text/connector_names.h"
+#include "broker/records/message_record.h"
+
+namespace godwit::records {
+
+// Returns the record of the letter, or nothing if its topic would be too long for MQTT.
+[[nodiscard]] std::optional<std::string> dead_letter_of(const MessageRecord& message,
+                                                        std::string_view reason,
+                                                        std::string_view client_id, ShardTime time);
+
+// A shard publishes a letter as a will of the connectors' user that belongs to no session.
+template <class Will>
+[[nodiscard]] bool is_dead_letter(const Will& will) {
+  return will.session == SessionNumber() && will.user_name == mqtt::kConnectorUser;
+}
+
+}  // namespace godwit::records
