@@ -108,6 +108,9 @@ SENSIBLE = {
     "cluster.self": "127.0.0.1:1",
     "cluster.id": "0" * 32,
     "queue.user": "archive",
+    "connector.name": "far",
+    "connector.url": "mqtts://127.0.0.1:1",
+    "connector.out": "a",
 }
 FILES = {"certificate_file": "cert.pem", "key_file": "key.pem"}
 
