@@ -25,6 +25,13 @@ connection = proton.utils.BlockingConnection("127.0.0.1")
 print(connection.create_receiver("kept").receive().body)
 connection.close()
 """
+BRIDGE = """
+[[connector]]
+name = "far"
+url = "mqtt://localhost:1884"
+out = ["kept"]
+pause_seconds_max = 1
+"""
 QUICK = {"DEB_BUILD_OPTIONS": "noautodbgsym", "DPKG_DEB_COMPRESSOR_LEVEL": "0"}
 
 
@@ -174,6 +181,15 @@ class Installed(unittest.TestCase):
         self.assertLess(*filters)
         self.sh("systemctl stop godwit")
         self.assertEqual(self.unit("Result"), "success")
+
+    def test_a_connector_dials_out_of_the_sandbox_of_the_unit(self):
+        self.install(package())
+        self.sh("systemd-run godwit serve --development --bind localhost:1884 --http-bind off")
+        self.sh(f"echo '{BRIDGE}' >>{CONFIG}")
+        self.add_user()
+        self.wait_for("curl -sf http://127.0.0.1:9883/metrics | grep '^godwit_connector_up.* 1'")
+        self.sh(f"godwit pub {LOGIN} -t kept -m whole -q 1 -r")
+        self.assertEqual(self.sh("godwit sub -p 1884 -t kept -C 1"), "whole")
 
     def test_a_taken_port_leaves_apt_whole_and_is_explained(self):
         self.sh("""cd /run/systemd/system
