@@ -10,7 +10,7 @@ add_room(cli
           ctl/ctl_flags.cc ctl/live_views.cc
           import/access.cc import/acl.cc import/conf.cc import/flags.cc import/import.cc
           import/listeners.cc import/notes.cc import/options.cc import/passwords.cc
-          import/plugins.cc import/settings.cc
+          import/bridges.cc import/plugins.cc import/settings.cc
           manual/cli_tree.cc manual/completion.cc manual/completion_fish.cc
           manual/completion_values.cc manual/completion_zsh.cc manual/flags.cc manual/man_page.cc
           pub_sub/connection_flags.cc pub_sub/flags.cc pub_sub/lines.cc pub_sub/output/debug.cc
@@ -25,7 +25,8 @@ add_room(cli
           common/subcommand.h common/table_text.h
           config/config.h
           ctl/cluster_change.h ctl/cluster_status.h ctl/console.h ctl/ctl.h ctl/live_views.h
-          import/access.h import/acl.h import/conf.h import/import.h import/listeners.h
+          import/access.h import/acl.h import/bridges.h
+          import/conf.h import/import.h import/listeners.h
           import/notes.h import/options.h import/passwords.h import/plugins.h import/settings.h
           manual/cli_tree.h manual/completion.h manual/completion_values.h manual/man_page.h
           manual/manual.h
@@ -35,6 +36,7 @@ add_room(cli
           serve/serve.h
           users/passwd.h users/token.h
   MAY_USE base os mqtt access crypto client http net admin rocksdb membership shard_server peer config node
+          connector
   PACKAGES CLI11::CLI11 fmt::fmt nlohmann_json::nlohmann_json)
 
 # A source belongs to the first batch that names it or its folder.

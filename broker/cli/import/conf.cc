@@ -69,7 +69,6 @@ MosquittoConf::MosquittoConf(const std::string& file, const std::vector<ImportLi
   read_lines(lines, false);
   is_per_listener_ = take_flag("per_listener_settings");
   number_plugins();
-  note_bridges();
 }
 
 void MosquittoConf::read_lines(const std::vector<ImportLine>& lines, bool is_included) {
@@ -187,25 +186,19 @@ void MosquittoConf::number_plugins() {
   }
 }
 
-// Each bridge gets one note. It names the options, but not their values, which may be secrets.
-void MosquittoConf::note_bridges() {
-  std::vector<std::pair<const Directive*, std::set<std::string>>> bridges;
+std::vector<std::vector<const Directive*>> MosquittoConf::take_bridges() {
+  std::vector<std::vector<const Directive*>> bridges;
   for (Directive& directive : directives_) {
     if (directive.name == "connection") {
-      bridges.emplace_back(&directive, std::set<std::string>());
+      bridges.emplace_back();
     }
     if (!bridges.empty() && directive.option != nullptr &&
         directive.option->scope == MosquittoOption::Scope::kBridge) {
       directive.is_taken = true;
-      bridges.back().second.insert(directive.name);
+      bridges.back().push_back(&directive);
     }
   }
-  for (const auto& [connection, names] : bridges) {
-    notes_.add(NoteKind::kLeftOut, connection->place,
-               fmt::format("the bridge `{}` ({}): Godwit opens no bridges, but the other broker "
-                           "can open one to Godwit",
-                           connection->value, fmt::join(names, ", ")));
-  }
+  return bridges;
 }
 
 bool MosquittoConf::belongs_to_listener(const Directive& directive) const {

@@ -44,6 +44,8 @@ class MosquittoConf {
   // Takes the line that loads a plugin.
   const Directive& take_plugin(std::size_t plugin);
   [[nodiscard]] std::vector<const Directive*> take_plugin_options(std::size_t plugin);
+  // Takes the lines of each bridge. The first one is its `connection`.
+  [[nodiscard]] std::vector<std::vector<const Directive*>> take_bridges();
   // Takes all lines of a listener that is left out, and returns the names of their options.
   [[nodiscard]] std::string take_listener(std::size_t listener);
   // Says whether any line belongs to the listener.
@@ -64,7 +66,6 @@ class MosquittoConf {
   void read_value(Directive& directive);
   void include(const Directive& directive);
   void number_plugins();
-  void note_bridges();
 
   ImportNotes& notes_;
   std::string folder_;

@@ -13,6 +13,7 @@
 #include "broker/access/rules/policy.h"
 #include "broker/cli/import/access.h"
 #include "broker/cli/import/acl.h"
+#include "broker/cli/import/bridges.h"
 #include "broker/cli/import/passwords.h"
 #include "broker/cli/import/settings.h"
 #include "broker/config/print/report.h"
@@ -125,9 +126,11 @@ Translation translate_conf(const std::string& file, const std::vector<ImportLine
     notes.add(NoteKind::kNotNeeded, checks_source->place,
               "check_retain_source: it changes nothing here");
   }
+  const ImportedBridges bridges = import_bridges(conf, notes);
   conf.note_the_rest();
 
-  Translation translation{{}, conf.sources(), "Start the broker with: godwit serve --config {}"};
+  Translation translation{bridges.password_files, conf.sources(),
+                          "Start the broker with: godwit serve --config {}"};
   settings["access.allow_anonymous"] = access.allows_anonymous;
   if (access.passwords) {
     settings["access.password_file"] = std::string(kImportedPasswords);
@@ -138,7 +141,8 @@ Translation translate_conf(const std::string& file, const std::vector<ImportLine
     translation.files.emplace_back(kImportedRules, std::move(*access.rules));
   }
   // The configuration comes last, so that it never names a file that is not written yet.
-  translation.files.emplace_back(kImportedConfig, imported_toml(settings, listeners));
+  translation.files.emplace_back(kImportedConfig,
+                                 imported_toml(settings, listeners) + bridges.tables);
   return translation;
 }
 

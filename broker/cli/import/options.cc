@@ -136,7 +136,7 @@ constexpr MosquittoOption kMosquittoOptions[] = {
 };
 
 constexpr MosquittoOption kBridgeOption{"bridge_*", Scope::kBridge, Type::kText, NoteKind::kLeftOut,
-                                        "Godwit opens no bridges"};
+                                        "it stands before the first `connection`"};
 // These bridge options do not begin with `bridge_`.
 constexpr auto kBridgeNames = std::to_array<std::string_view>({
     "address",

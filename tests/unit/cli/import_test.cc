@@ -254,11 +254,65 @@ TEST_F(Import, names_each_line_that_it_does_not_translate_and_no_secret) {
   for (const char* part :
        {"allows more than Mosquitto did:\n", "m.conf:1: clientid_prefixes", "m.conf:2: queue_qos0",
         "m.conf:3: new_option", "m.conf:4: this line", "m.conf:5: the bridge `far\\u001B",
-        "address, connection, remote_password, topic", "users:1: the user `anna`", "users:2: "}) {
+        "m.conf:8: topic", "users:1: the user `anna`", "users:2: "}) {
     EXPECT_THAT(said, HasSubstr(part));
   }
   EXPECT_THAT(said, AllOf(Not(HasSubstr("secret")), Not(HasSubstr("\x1B"))));
   EXPECT_EQ(folder_.read("out/godwit.passwords"), "");
+}
+
+TEST_F(Import, makes_a_connector_for_each_pair_of_prefixes) {
+  const std::string said = imported(
+      "connection a.b\naddresses ::1:1884 second\nclientid id\nbridge_protocol_version mqttv311\n"
+      "topic # both 2 l/ r/\ntopic \"x y\" in 1 # remark\ntopic z\nrestart_timeout 5 60\n"
+      "connection a.b\naddress far\nbridge_capath /etc/ssl/certs\ntopic a\nbridge_new 1\n"
+      "bridge_outgoing_retain false\nbridge_protocol_version mqttv311\n");
+  const std::string text = folder_.read("out/godwit.toml");
+  EXPECT_EQ(text.substr(text.find("[[connector]]")), R"([[connector]]
+name = "a-b"
+kind = "mqtt"
+url = "mqtt://[::1]:1884"
+out = ["#"]
+in = ["#"]
+local_prefix = "l/"
+remote_prefix = "r/"
+pause_seconds_max = 60
+client_id = "id-1"
+protocol = "5.0"
+
+[[connector]]
+name = "a-b-2"
+kind = "mqtt"
+url = "mqtt://[::1]:1884"
+out = ["z"]
+in = ["x y"]
+pause_seconds_max = 60
+client_id = "id-2"
+protocol = "5.0"
+
+[[connector]]
+name = "a-b-3"
+kind = "mqtt"
+url = "mqtts://far:1883"
+out = ["a"]
+protocol = "3.1.1"
+retain = false
+)");
+  EXPECT_THAT(said, AllOf(HasSubstr("m.conf:2: addresses: only the first"),
+                          HasSubstr("has to speak MQTT 5.0"), HasSubstr("m.conf:13: bridge_new")));
+  EXPECT_THAT(allowed_more("connection a\naddress far\ntopic #\ntopic # in 1 far/ \"\"\n"),
+              HasSubstr("may go out again"));
+}
+
+TEST_F(Import, leaves_out_a_bridge_that_is_wrong_or_would_lose_its_protection) {
+  for (const std::string line :
+       {"bridge_psk 5ec2e7", "bridge_capath own", "bridge_cafile none", "topic a sideways",
+        "topic a out l/ r/", "topic a/#/b", "keepalive_interval soon", "address far:0", "topic"}) {
+    const std::string said = imported("connection a\naddress far\ntopic a\npassword b\n" + line);
+    EXPECT_THAT(said, AllOf(HasSubstr("m.conf:1: the bridge `a`: "), Not(HasSubstr("5ec2e7")),
+                            Not(HasSubstr("godwit.a.password"))));
+    EXPECT_TRUE(config_.connectors.empty()) << line;
+  }
 }
 
 TEST_F(Import, writes_nothing_after_a_mistake) {
