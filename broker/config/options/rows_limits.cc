@@ -11,6 +11,14 @@ constexpr std::int64_t kKiB = std::int64_t{1} << 10U;
 constexpr std::int64_t kMiB = std::int64_t{1} << 20U;
 constexpr std::int64_t kTiB = std::int64_t{1} << 40U;
 
+OptionValue read_when_full(const Config& config, std::size_t instance) {
+  return std::string(config.queues.at(instance).limits.refuses ? "refuse" : "drop_oldest");
+}
+
+void write_when_full(Config& config, std::size_t instance, const OptionValue& value) {
+  config.queues.at(instance).limits.refuses = std::get<std::string>(value) == "refuse";
+}
+
 constexpr std::array kLimitRows = {
     Option{
         .name = "limits.maximum_packet_size",
@@ -273,6 +281,20 @@ constexpr std::array kLimitRows = {
         .max = kTiB,
         .help = "Bytes that wait for each such session, at least 1 KiB. 0: limits.queue_bytes_max.",
         .field = OPTION_FIELD(config.queues.at(instance).limits.bytes_max),
+    },
+    Option{
+        .name = "queue.when_full",
+        .type = OptionType::kChoice,
+        .choices = "refuse drop_oldest",
+        .help = "A full queue refuses matching publishes (0x97), so that other subscribers miss "
+                "them too, or drops its oldest messages.",
+        .field = {.read = &read_when_full, .write = &write_when_full},
+    },
+    Option{
+        .name = "queue.dead_letters",
+        .type = OptionType::kBoolean,
+        .help = "Keeps each message that such a queue drops as a dead letter.",
+        .field = OPTION_FIELD(config.queues.at(instance).limits.dead_letters),
     },
 };
 

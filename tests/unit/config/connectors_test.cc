@@ -193,6 +193,13 @@ TEST_F(ConnectorOptions, wrong_json_is_refused) {
   }
 }
 
+TEST_F(ConnectorOptions, a_queue_rule_needs_a_name_but_no_limit) {
+  const std::string rule = "[[queue]]\nwhen_full = 'refuse'\ndead_letters = true\n";
+  const front::QueueLimits limits = load(rule + "user = 'a'").value().config.queues.at(0).limits;
+  EXPECT_TRUE(limits.refuses && limits.dead_letters);
+  EXPECT_THAT(said(load(rule)), HasSubstr("g.toml:1: queue.user: is missing"));
+}
+
 TEST(ConnectorOverlap, needs_a_topic_that_both_filters_match) {
   const auto overlap = [](const char* out, const char* in) {
     return connector::overlaps({.name = "a", .out = {out}, .in = {in}});
