@@ -211,7 +211,6 @@ void ClientConnection::read() {
     case StreamState::kClosed:
       return lost("");
     case StreamState::kFailed:
-      static_cast<void>(send_unsent());  // Sends the layer's alert, if it has one.
       return lost(failure_text(stream_->failure()));
   }
 }
@@ -232,8 +231,10 @@ void ClientConnection::decoded(std::span<std::byte> bytes) {
 }
 
 void ClientConnection::lost(std::string why) {
+  if (stream_ != nullptr) {
+    static_cast<void>(send_unsent());  // A layer may have an error message for the peer.
+  }
   loss_ = std::move(why);
-  flush();  // A layer may have an error message for the peer.
   socket_ = OwnedSocket();
   client_.lost(events_);
 }

@@ -1,0 +1,11 @@
+// The MQTT bridge carries messages to and from another broker. Thread: the connector's.
+#pragma once
+
+#include "broker/connector/port.h"
+
+namespace godwit::bridge {
+
+[[nodiscard]] Result<void, connector::Fault> attempt(const connector::Definition& definition,
+                                                     connector::Port& port);
+
+}  // namespace godwit::bridge

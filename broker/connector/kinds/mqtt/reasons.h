@@ -1,0 +1,29 @@
+// Decides what the remote broker's reason codes mean for a message and for the connector. The code
+// is pure.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "broker/client/events.h"
+#include "broker/connector/port.h"
+
+namespace godwit::bridge {
+
+enum class Cause : std::uint8_t {
+  kMessage,   // The remote broker will never take the message.
+  kSettings,  // A person has to change something here or there.
+  kOutage,    // It passes by itself.
+  kUnknown,
+};
+
+[[nodiscard]] Cause cause_of(mqtt::ReasonCode reason);
+[[nodiscard]] Cause cause_of(const client::Ending& ending);
+
+// `deed` follows "the remote broker", and `detail` is that broker's own text.
+[[nodiscard]] connector::Fault fault_of(std::string_view deed, mqtt::ReasonCode reason,
+                                        std::string_view detail = {});
+// `loss` is the error of the socket or of a layer.
+[[nodiscard]] connector::Fault fault_of(const client::Ending& ending, std::string_view loss);
+
+}  // namespace godwit::bridge

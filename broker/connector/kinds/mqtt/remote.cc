@@ -1,0 +1,125 @@
+#include "broker/connector/kinds/mqtt/remote.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/client/send_window.h"
+#include "broker/connector/kinds/mqtt/via.h"
+#include "broker/connector/url.h"
+
+namespace godwit::bridge {
+namespace {
+
+using connector::Definition;
+using connector::Fault;
+
+Result<std::shared_ptr<const net::TlsContext>, Fault> tls_of(const Definition& definition,
+                                                             const std::string& host,
+                                                             connector::Port& port) {
+  net::TlsText ca{.pem = {}, .name = definition.ca_file};
+  net::TlsText chain{.pem = {}, .name = definition.certificate_file};
+  net::TlsText key{.pem = {}, .name = definition.key_file};
+  for (net::TlsText* file : {&ca, &chain, &key}) {
+    if (!file->name.empty()) {
+      const auto text = port.secret(file->name);
+      if (!text) {
+        return fail(text.error());
+      }
+      file->pem = *text + '\n';
+    }
+  }
+  net::TlsClientSettings settings;
+  settings.host = host;
+  settings.application_protocol = definition.alpn;
+  if (!ca.name.empty()) {
+    settings.ca = std::move(ca);
+  }
+  if (!chain.name.empty()) {
+    settings.certificate = net::TlsCertificate{std::move(chain), std::move(key), {}};
+  }
+  auto context = net::TlsContext::client(settings);
+  if (!context) {
+    return fail(Fault{context.error().front().text, true});
+  }
+  return *std::move(context);
+}
+
+client::ClientSettings settings_without_login(const Definition& definition,
+                                              const connector::Port& port) {
+  client::ClientSettings settings;
+  settings.client_id = definition.client_id.empty()
+                           ? fmt::format("godwit-{}-{}", port.cluster_name(), definition.name)
+                           : definition.client_id;
+  if (port.is_trial()) {
+    settings.client_id += ".test";  // No connector has a dot in its name.
+  } else if (!definition.in.empty()) {
+    settings.clean_start = false;
+    settings.session_expiry_seconds = definition.session_expiry_seconds;
+  }
+  settings.adopts_session = true;
+  settings.acknowledges_late = true;
+  settings.connects_once = true;
+  settings.keep_alive_seconds = definition.keep_alive_seconds;
+  settings.user_properties = {{std::string(Via::kProperty), std::string(port.cluster_name())}};
+  // No Maximum Packet Size is announced, because a broker discards what is larger (MQTT-3.1.2-25).
+  settings.limits.in_flight_max = std::min(definition.in_flight_max, client::kInFlightCeiling);
+  settings.limits.receive_maximum = settings.limits.in_flight_max;
+  settings.limits.connack_timeout = std::chrono::seconds(definition.timeout_seconds);
+  settings.limits.pingresp_timeout = settings.limits.connack_timeout;
+  return settings;
+}
+
+}  // namespace
+
+Result<Remote, Fault> Remote::from(const Definition& definition, connector::Port& port) {
+  const auto url = connector::parse_url(definition.url);
+  if (!url) {
+    return fail(Fault{"the url " + url.error().text, true});
+  }
+  Remote remote{.definition = definition,
+                .address = {url->endpoint.host, url->endpoint.port},
+                .layers = {},
+                .settings = settings_without_login(definition, port)};
+  if (url->scheme == "mqtts" || url->scheme == "wss") {
+    auto tls = tls_of(definition, url->endpoint.host, port);
+    if (!tls) {
+      return fail(tls.error());
+    }
+    remote.layers.tls = *std::move(tls);
+  }
+  if (url->scheme.starts_with("ws")) {
+    remote.layers.websocket =
+        net::WebSocketTarget{url->endpoint.text(), url->path.empty() ? "/mqtt" : url->path};
+  }
+  if (const std::string& user = url->user.empty() ? definition.user : url->user; !user.empty()) {
+    remote.settings.user_name = user;
+  }
+  if (!definition.password_file.empty()) {
+    auto password = port.secret(definition.password_file);
+    if (!password) {
+      return fail(password.error());
+    }
+    remote.settings.password = *std::move(password);
+  }
+  if (const auto checked = client::check(remote.settings); !checked) {
+    return fail(Fault{checked.error().text, true});
+  }
+  return remote;
+}
+
+client::ClientSettings Remote::settings_for(mqtt::ProtocolVersion version) const {
+  client::ClientSettings fitting = settings;
+  fitting.version = version;
+  if (!mqtt::is_v5(version)) {
+    fitting.clean_start = std::exchange(fitting.session_expiry_seconds, 0) == 0;
+    fitting.user_properties.clear();
+    if (fitting.password && !fitting.user_name) {
+      fitting.user_name.emplace();  // 3.1.1: MQTT-3.1.2-22
+    }
+  }
+  return fitting;
+}
+
+}  // namespace godwit::bridge
