@@ -91,7 +91,8 @@ void Client::Incoming::operator()(const mqtt::Publish& packet) const {
 
 void Client::Incoming::receive_at_least_once(const mqtt::Publish& packet) const {
   // A server of 3.1.1 is not told the limit, so the range of packet ids bounds it.
-  const std::size_t maximum = client.is_v5() ? client.limits_.receive_maximum : UINT16_MAX;
+  const bool is_strict = client.is_v5() && !client.limits_.tolerates_excess;
+  const std::size_t maximum = is_strict ? client.limits_.receive_maximum : UINT16_MAX;
   if (!client.acknowledges_late_) {
     acknowledge(PacketType::kPuback, packet.packet_id);  // MQTT-4.3.2-4
   } else if (client.unacknowledged_.size() < maximum) {
@@ -108,7 +109,8 @@ void Client::Incoming::receive_exactly_once(const mqtt::Publish& packet) const {
     return acknowledge(PacketType::kPubrec, packet.packet_id);  // MQTT-4.3.3-10
   }
   const std::size_t maximum = client.limits_.receive_maximum;
-  if (client.is_v5() && client.unfinished_received_ >= maximum) {
+  if (client.is_v5() && !client.limits_.tolerates_excess &&
+      client.unfinished_received_ >= maximum) {
     return refuse(ReasonCode::kReceiveMaximumExceeded, "more unfinished messages than announced");
   }
   client.unreleased_.insert(place, packet.packet_id);
