@@ -60,7 +60,7 @@ ROOMS = {
                     pure=False),
     "postgresql": Room("broker/connector/kinds/postgresql", ("os", "mqtt", "connector"), ("pq",), pure=False),
     "kafka": Room("broker/connector/kinds/kafka", ("os", "mqtt", "connector"), ("rdkafka",), pure=False),
-    "rabbitmq": Room("broker/connector/kinds/rabbitmq", ("os", "mqtt", "net", "connector"), ("rabbitmq", "openssl"), pure=False),
+    "rabbitmq": Room("broker/connector/kinds/rabbitmq", ("os", "mqtt", "net", "connector"), ("rabbitmq",), pure=False),
     "runner": Room(
         "broker/connector/runner",
         ("os", "mqtt", "crypto", "client", "net", "connector", "bridge", "webhook", "postgresql", "kafka", "rabbitmq"),

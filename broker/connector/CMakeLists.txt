@@ -1,6 +1,6 @@
 add_room(connector
-  SOURCES checks.cc field.cc url.cc
-  HEADERS checks.h control.h definition.h field.h message.h port.h url.h
+  SOURCES checks.cc field.cc kinds/headers.cc url.cc
+  HEADERS checks.h control.h definition.h field.h kinds/headers.h message.h port.h url.h
   MAY_USE base mqtt client
   PACKAGES fmt::fmt)
 

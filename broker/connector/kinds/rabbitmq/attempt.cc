@@ -1,0 +1,150 @@
+#include "broker/connector/kinds/rabbitmq/attempt.h"
+
+#include <algorithm>
+#include <chrono>
+#include <list>
+#include <utility>
+#include <vector>
+
+#include "base/encoding/percent.h"
+#include "broker/connector/kinds/rabbitmq/consumer.h"
+#include "broker/connector/kinds/rabbitmq/publisher.h"
+#include "broker/connector/url.h"
+#include "broker/net/client/client_socket.h"
+
+namespace godwit::rabbitmq {
+namespace {
+
+using connector::Definition;
+using connector::Port;
+using Directions = std::vector<std::unique_ptr<Direction>>;
+
+constexpr std::size_t kLoginBytesMax = std::size_t{64} << 10U;
+
+Result<std::shared_ptr<const net::TlsContext>, Fault> tls_for(const Definition& definition,
+                                                              const std::string& host, Port& port) {
+  net::TlsText ca{"", definition.ca_file};
+  net::TlsCertificate own{{"", definition.certificate_file}, {"", definition.key_file}, ""};
+  for (net::TlsText* file : {&ca, &own.chain, &own.key}) {
+    if (!file->name.empty()) {
+      const auto text = port.secret(file->name);
+      if (!text) {
+        return fail(text.error());
+      }
+      file->pem = *text + '\n';
+    }
+  }
+  net::TlsClientSettings settings;
+  settings.host = host;
+  if (!ca.name.empty()) {
+    settings.ca = std::move(ca);
+  }
+  if (!own.chain.name.empty()) {
+    settings.certificate = std::move(own);
+  }
+  const auto context = net::TlsContext::client(settings);
+  if (!context) {
+    return fail(Fault{context.error().front().text, true});
+  }
+  return *context;
+}
+
+Result<Login, Fault> login_for(const Definition& definition, const connector::Url& url,
+                               Port& port) {
+  const auto virtual_host = percent_decoded(url.path.size() > 1 ? url.path.substr(1) : "/");
+  const auto fits = [](const std::string& name) { return name.size() <= kShortTextBytesMax; };
+  if (!virtual_host || !fits(*virtual_host) || !fits(definition.exchange) ||
+      !std::ranges::all_of(definition.in, fits)) {
+    return fail(
+        Fault{"virtual host, exchange and queues need valid names of at most 255 bytes", true});
+  }
+  Login login;
+  login.virtual_host = *virtual_host;
+  login.name = "godwit-" + definition.name;
+  login.timeout_seconds = definition.timeout_seconds;
+  login.mechanism = definition.password_file.empty() ? "EXTERNAL" : "PLAIN";
+  if (!definition.password_file.empty()) {
+    const auto password = port.secret(definition.password_file);
+    if (!password) {
+      return fail(password.error());
+    }
+    const std::string& user = definition.user.empty() ? url.user : definition.user;
+    login.response = '\0' + user + '\0' + *password;
+  } else if (definition.certificate_file.empty()) {
+    return fail(Fault{"RabbitMQ needs a user with password_file, or certificate_file", true});
+  }
+  if (login.response.size() > kLoginBytesMax) {
+    return fail(Fault{"user and password are longer than 64 KiB", true});
+  }
+  if (url.scheme == "amqps") {
+    const auto tls = tls_for(definition, url.endpoint.host, port);
+    if (!tls) {
+      return fail(tls.error());
+    }
+    login.tls = *tls;
+  }
+  return login;
+}
+
+Outcome carry(std::list<Connection>& connections, const Directions& directions, Port& port) {
+  bool is_ready = false;
+  std::vector<pollfd> awaited;
+  while (true) {
+    awaited.clear();
+    Instant until = kNever;
+    for (Connection& connection : connections) {
+      if (auto outcome = connection.turn(); !outcome) {
+        return outcome;
+      }
+      awaited.push_back(connection.awaited());
+      until = std::min(until, connection.next_turn());
+    }
+    if (!is_ready && std::ranges::all_of(directions, &Direction::is_ready)) {
+      is_ready = true;
+      port.ready();
+      until = port.now();
+    }
+    if (!port.wait(until, awaited)) {
+      return {};
+    }
+  }
+}
+
+}  // namespace
+
+Outcome attempt(const Definition& definition, Port& port) {
+  const auto url = connector::parse_url(definition.url);
+  if (!url) {
+    return fail(Fault{"url " + url.error().text, true});
+  }
+  const auto login = login_for(definition, *url, port);
+  if (!login) {
+    return fail(login.error());
+  }
+  Directions directions;
+  if (!definition.out.empty() || definition.in.empty()) {
+    directions.push_back(std::make_unique<Publisher>(definition, port));
+  }
+  if (!definition.in.empty()) {
+    directions.push_back(std::make_unique<Consumer>(definition, port));
+  }
+  bool goes_on = true;
+  const net::ConnectWait wait = [&](pollfd& socket, Instant until) {
+    goes_on = port.wait(until, {&socket, 1});
+    return goes_on;
+  };
+  // Each direction has a connection, because RabbitMQ reads no acknowledgement from a blocked one.
+  std::list<Connection> connections;
+  for (const auto& direction : directions) {
+    auto socket =
+        net::connect_to({url->endpoint.host, url->endpoint.port}, port.clock(),
+                        port.now() + std::chrono::seconds(definition.timeout_seconds), wait);
+    if (!socket) {
+      return goes_on ? fail(Fault{socket.error().text}) : Outcome();
+    }
+    connections.emplace_back(std::move(*socket), *login, *direction, port);
+  }
+  return carry(connections, directions, port);
+}
+
+}  // namespace godwit::rabbitmq

@@ -1,0 +1,54 @@
+// The Consumer publishes the messages of RabbitMQ's queues, and acknowledges each after the broker
+// has. Thread: the connector's.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <optional>
+#include <string>
+
+#include "broker/connector/kinds/rabbitmq/connection.h"
+
+namespace godwit::rabbitmq {
+
+class Consumer final : public Direction {
+ public:
+  static constexpr std::size_t kBodyBytesMax = std::size_t{128} << 20U;
+
+  Consumer(const connector::Definition& definition, connector::Port& port)
+      : definition_(definition), port_(port) {}
+
+  void begin(FrameWriter& writer) override;
+  [[nodiscard]] bool is_ready() const override { return queues_found_ >= definition_.in.size(); }
+  [[nodiscard]] bool has_room() const override { return !has_delivery_ || port_.has_room(); }
+  Outcome on_method(const amqp_method_t& method) override;
+  Outcome on_header(ContentHeader header) override;
+  void on_body(ByteView piece) override;
+  bool write(FrameWriter& writer) override;
+
+ private:
+  // The deliveries up to `tag` may be acknowledged once the port has published `number`.
+  struct Taken {
+    std::uint64_t number = 0;
+    std::uint64_t tag = 0;
+  };
+
+  void take(const ContentHeader& header, ByteView body);
+
+  const connector::Definition& definition_;
+  connector::Port& port_;
+  std::size_t queues_found_ = 0;
+  std::deque<Taken> taken_;
+  bool has_warned_of_own_ = false;
+  bool has_warned_of_headers_ = false;
+
+  // These belong to the delivery that is being read.
+  bool has_delivery_ = false;
+  std::uint64_t tag_ = 0;
+  std::string topic_;
+  std::optional<ContentHeader> header_;
+  Bytes body_;
+};
+
+}  // namespace godwit::rabbitmq
