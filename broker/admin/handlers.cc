@@ -39,10 +39,11 @@ bool prefers_to_text(std::string_view type, const Request& request) {
 }
 
 Response metrics(const Operations& operations, const Request& request) {
-  MetricSheet readiness;
-  add_readiness(operations.readiness(), readiness);
+  MetricSheet current;
+  add_readiness(operations.readiness(), current);
+  operations.add_changing_metrics(current);
   std::vector<const MetricSheet*> sheets = operations.sheets();
-  sheets.push_back(&readiness);
+  sheets.push_back(&current);
   // The content type names the version of the exposition format, as Prometheus requires.
   const bool is_open_metrics = prefers_to_text("application/openmetrics-text", request);
   return {200,

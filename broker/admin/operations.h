@@ -133,6 +133,8 @@ class Operations {
   [[nodiscard]] virtual CpuGrant cpu_grant() const = 0;
   // Returns all metric sheets of the process. They live as long as this port.
   [[nodiscard]] virtual const std::vector<const MetricSheet*>& sheets() const = 0;
+  // Adds the metrics whose labels come and go.
+  virtual void add_changing_metrics(MetricSheet& /*sheet*/) const {}
 };
 
 }  // namespace godwit::admin

@@ -24,7 +24,7 @@ add_room(front
           retained/retained_reads.cc retained/retained_to_shard.cc
           shards/message_bytes.cc shards/pending_acks.cc shards/pending_retained.cc
           shards/shard_link.cc shards/shard_publisher.cc
-          state/client_events.cc state/connect_packet.cc state/connection.cc state/session_table.cc
+          state/client_events.cc state/connect_packet.cc state/connection.cc state/connector_peer.cc state/session_table.cc
           state/topic_aliases.cc state/write_buffer.cc
   HEADERS dispatch.h front.h parts.h
           common/effects.h common/ids.h common/mutant.h common/offers.h common/probe.h
@@ -53,7 +53,7 @@ add_room(front
           shards/held_leases.h shards/message_bytes.h shards/pending_acks.h
           shards/pending_retained.h shards/shard_link.h shards/shard_port.h shards/shard_publisher.h
           shards/when_done.h
-          state/client_events.h state/closings.h state/connect_packet.h state/connection.h
+          state/client_events.h state/closings.h state/connect_packet.h state/connection.h state/connector_peer.h
           state/in_shard.h state/peer.h state/pending_connect.h state/session_table.h state/timers.h
           state/topic_aliases.h state/write_buffer.h
   MAY_USE base mqtt session routing access records

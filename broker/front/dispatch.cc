@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "base/check.h"
+#include "broker/front/state/connector_peer.h"
 
 namespace godwit::front {
 namespace {
@@ -135,7 +136,7 @@ struct TakeControl {
 
 std::uint32_t packet_size_max(const Connection& connection, const FrontSettings& settings) {
   const std::uint32_t open_max = settings.limits.codec.maximum_packet_size;
-  return connection.is<Open>() ? open_max
+  return connection.is<Open>() ? open_max + (connection.is_connector ? kConnectorExtraBytes : 0)
                                : std::min(open_max, settings.limits.connect_packet_size_max);
 }
 

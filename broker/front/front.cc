@@ -46,6 +46,9 @@ std::optional<ConnectionIndex> Front::accept(PeerInfo peer, Turn& turn) {
 
 ConnectionIndex Front::adopt(PeerInfo peer, std::unique_ptr<PendingConnect> connect, Turn& turn) {
   parts_->turn_time = turn.now;
+  if (connect->own_queue) {
+    peer.kind = PeerKind::kConnector;
+  }
   Connection& connection = parts_->add_connection(std::move(peer), turn.now);
   identified(connection.id.index, std::move(connect->peer), turn);
   if (parts_->stopping) {

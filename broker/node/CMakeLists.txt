@@ -1,6 +1,8 @@
 add_room(node
   SOURCES listeners/gateway_settings.cc listeners/listeners.cc node.cc reload.cc serve.cc shutdown.cc start_log.cc
           admin/administration.cc admin/current_logins.cc admin/live_access.cc admin/node_host.cc
+          connectors/connector_metrics.cc connectors/connectors.cc connectors/plan.cc
+          connectors/slot.cc connectors/survey.cc
           listeners/amqp_supervisor.cc
           process/listen_problem.cc process/log_output.cc process/log_sink.cc
           process/service_manager.cc
@@ -13,12 +15,14 @@ add_room(node
           store/node_time.cc store/peer_disks.cc store/shard_store.cc store/storage_probe.cc
           store/edge_store.cc store/stored_shards.cc store/volatile_store.cc
           shards/workers/lent_turns.cc shards/workers/worker_threads.cc
-  HEADERS io_share.h listeners/gateway_settings.h listeners/listeners.h node.h reload.h serve.h start_log.h
+  HEADERS listeners/gateway_settings.h listeners/listeners.h node.h reload.h serve.h start_log.h
           admin/administration.h admin/current_logins.h admin/live_access.h
           admin/login_gate.h admin/node_host.h
+          connectors/connector_metrics.h connectors/connectors.h connectors/plan.h
+          connectors/slot.h connectors/survey.h
           listeners/amqp_supervisor.h
           process/control_socket.h process/listen_problem.h process/log_output.h process/log_sink.h
-          process/service_manager.h process/stop_request.h
+          process/io_share.h process/service_manager.h process/stop_request.h
           shards/backup/backup_exchange.h shards/backup/backup_job.h shards/client_drain.h
           shards/cluster_steering.h shards/cluster_view.h shards/leader_watch.h
           shards/membership_log.h shards/node_peers.h shards/node_shards.h shards/old_copy_watch.h
@@ -27,6 +31,6 @@ add_room(node
           store/node_time.h store/peer_disks.h store/shard_store.h store/storage_probe.h
           store/edge_store.h store/stored_shards.h store/volatile_store.h
           shards/workers/lent_turns.h shards/workers/mail_budget.h shards/workers/worker_threads.h
-  MAY_USE base os mqtt access crypto front gateway coap door net admin storage rocksdb membership replica
-          shard_server peer transport otlp config relay child
+  MAY_USE base os mqtt access crypto front records session shard gateway coap door net admin storage rocksdb membership replica
+          shard_server peer transport otlp config relay child connector runner
   PACKAGES fmt::fmt nlohmann_json::nlohmann_json)

@@ -270,13 +270,19 @@ std::vector<net::IoMailbox*> Node::mailboxes() const {
 }
 
 void Node::build_administration(config::Origins origins) {
+  const std::uint16_t front =
+      net::first_thread_for_clients(config_.io_threads, config_.shard_threads);
+  connectors_ = std::make_unique<Connectors>(
+      config_,
+      Connectors::Needs{needs_.clock, log_, *shards_, access_, service_, *mailboxes()[front]});
   operations_ = std::make_unique<NodeOperations>(
-      sheets(), [this] { return health(); }, [this] { return cluster_page(); });
+      sheets(), [this] { return health(); }, [this] { return cluster_page(); },
+      [this](MetricSheet& sheet) { connectors_->add_metrics(sheet); });
   administration_ = std::make_unique<Administration>(
       NodeHost::Needs{needs_.clock, needs_.sink, *shards_, service_, access_, *operations_,
                       steering_.get(), backups_.get(), mailboxes(), config_.cluster.self,
-                      [this] { return reload_->everything(); },
-                      [this] { return reload_->shown(); }},
+                      [this] { return reload_->everything(); }, [this] { return reload_->shown(); },
+                      connectors_.get()},
       sha256_, service_metrics_);
   administration_->set_tokens(files_.tokens, config_);
   for (net::HttpServer* server : {http_.get(), control_.get()}) {
@@ -287,7 +293,7 @@ void Node::build_administration(config::Origins origins) {
   reload_ = std::make_unique<Reload>(
       config::LoadedConfig{config_, std::move(origins)}, files_, needs_.ticket_key,
       Reload::Needs{needs_.sources, needs_.clock, needs_.sink, log_, access_, *administration_,
-                    listeners_, http_.get(), *shards_, service_metrics_});
+                    listeners_, http_.get(), *shards_, *connectors_, service_metrics_});
   if (config_.tls.reload_check_seconds > 0 && config::uses_tls(files_.certificates)) {
     service_.every(std::chrono::seconds(config_.tls.reload_check_seconds),
                    [this] { reload_->look_at_tls_files(); });
@@ -338,6 +344,9 @@ void Node::guard_access(bool knows_all_shards) {
     access_.set_incomplete(true);
   }
   opens_gate_ = knows_all_shards;
+  if (opens_gate_) {
+    connectors_->start();
+  }
   if (opens_gate_ && !gate_.is_open()) {
     access_.when_in_force([this] {
       access_.set_incomplete(false);
@@ -355,6 +364,7 @@ void Node::watch_cluster() {
   const bool is_ready = readiness == admin::Readiness::kReady;
   guard_access(is_ready || readiness == admin::Readiness::kFormerNode);
   steering_->look(is_ready && gate_.is_open());
+  connectors_->look();
   if (shards_->cluster().has_retired() && needs_.stop.request("removal")) {
     log_.warn(
         "node_retired",
@@ -385,6 +395,7 @@ void Node::build_service() {
     distributor_->look(needs_.clock.now());
     sys_topics_->sample();
     administration_->look();
+    connectors_->look();
     ClusterView& cluster = shards_->cluster();
     store_->look(cluster.is_full());
     cluster.set_client_count(connection_limit_.taken());

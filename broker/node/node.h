@@ -22,9 +22,10 @@
 #include "broker/net/server/http_server.h"
 #include "broker/node/admin/current_logins.h"
 #include "broker/node/admin/login_gate.h"
-#include "broker/node/io_share.h"
+#include "broker/node/connectors/connectors.h"
 #include "broker/node/listeners/amqp_supervisor.h"
 #include "broker/node/listeners/listeners.h"
+#include "broker/node/process/io_share.h"
 #include "broker/node/process/log_sink.h"
 #include "broker/node/process/service_manager.h"
 #include "broker/node/process/stop_request.h"
@@ -147,6 +148,7 @@ class Node {
   AmqpSupervisor amqp_{{config_, needs_.sources.environment, service_, needs_.clock, log_}};
   std::unique_ptr<net::HttpServer> http_;
   std::unique_ptr<net::HttpServer> control_;  // Null without a disk.
+  std::unique_ptr<Connectors> connectors_;
   std::unique_ptr<Administration> administration_;
   std::unique_ptr<Reload> reload_;
 };

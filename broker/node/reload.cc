@@ -197,6 +197,7 @@ void Reload::apply(const config::Config& wanted, const config::LoadedFiles& file
   needs_.sink.set_format(wanted.log.format);
   needs_.access.set_files(files.access, wanted.access);
   needs_.administration.set_tokens(files.tokens, wanted);
+  needs_.connectors.configure(wanted);
   tokens_ = files.tokens;
   users_ = files.access.users;
   rules_ = files.access.rules;

@@ -18,6 +18,7 @@
 #include "broker/config/files/loaded.h"
 #include "broker/config/load.h"
 #include "broker/node/admin/administration.h"
+#include "broker/node/connectors/connectors.h"
 #include "broker/node/listeners/listeners.h"
 #include "broker/node/process/log_sink.h"
 
@@ -58,6 +59,7 @@ class Reload {
     Listeners& listeners;
     net::HttpServer* http;  // It is null if http.bind is off.
     NodeShards& shards;
+    Connectors& connectors;
     MetricSheet& metrics;
   };
   // `running` and `files` are what the broker was started with.

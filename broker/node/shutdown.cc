@@ -22,6 +22,9 @@ void Node::start() {
     publish_sys_topics();
   }
   service_.start();
+  if (shards_->peers() == nullptr) {
+    service_.post([this] { connectors_->start(); });
+  }
   if (http_ != nullptr) {
     http_->start();
   }
@@ -49,6 +52,7 @@ void Node::stop() {
   if (config_.cluster.is_edge()) {
     drain_edge();
   }
+  connectors_->stop();
   administration_->stop();  // Its requests need all other threads.
   if (backups_ != nullptr) {
     backups_->exchange().stop();

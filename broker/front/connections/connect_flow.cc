@@ -6,6 +6,8 @@
 
 #include "base/check.h"
 #include "broker/front/state/connect_packet.h"
+#include "broker/front/state/connector_peer.h"
+#include "broker/mqtt/text/connector_names.h"
 
 namespace godwit::front {
 namespace {
@@ -40,7 +42,8 @@ void ConnectFlow::connect(Connection& connection, const mqtt::Frame& frame, Inst
     needs_.lifecycle.disconnect(connection, ReasonCode::kProtocolError);
     return;
   }
-  const auto packet = mqtt::decode_connect(frame, needs_.settings.limits.codec);
+  const auto packet =
+      mqtt::decode_connect(frame, decode_context(connection, needs_.settings.limits.codec).limits);
   if (!packet) {
     connection.version = version_of_refusal(frame);
     needs_.lifecycle.malformed(connection, packet.error());
@@ -49,6 +52,15 @@ void ConnectFlow::connect(Connection& connection, const mqtt::Frame& frame, Inst
   connection.version = packet->version;
   connection.maximum_packet_size = packet->properties.number(PropertyId::kMaximumPacketSize)
                                        .value_or(UINT32_MAX);  // Also limits refusals.
+  if (connection.is_connector) {
+    // It empties a queue, so neither a lack of memory nor a rule for clients may keep it out.
+    auto own = take_connect(*packet, needs_.settings.limits, now);
+    take_connector_terms(*packet, *own);
+    own->key =
+        session::make_key(needs_.settings.hash_key, TenantId(), std::move(own->key.client_id));
+    ask_owner(connection, std::move(own), now);
+    return;
+  }
   if (!needs_.settings.offers.server_reference.empty()) {
     needs_.lifecycle.redirect(connection);
     return;
@@ -68,6 +80,7 @@ void ConnectFlow::connect(Connection& connection, const mqtt::Frame& frame, Inst
     return;
   }
   auto pending = take_connect(*packet, needs_.settings.limits, now);
+  pending->asks_public_name = asks_public_name(*packet);
   pending->has_user_name = !packet->user_name.value_or("").empty();
   if (packet->client_id.empty()) {
     pending->key.client_id = make_client_id();
@@ -90,7 +103,8 @@ ReasonCode ConnectFlow::check(const Connection& connection, const mqtt::Connect&
     return ReasonCode::kClientIdentifierNotValid;  // MQTT-3.1.3-8
   }
   const auto begins_id = [&](std::string_view text) { return packet.client_id.starts_with(text); };
-  if (!connection.is_local && std::ranges::any_of(needs_.settings.gateway_prefixes, begins_id)) {
+  if (begins_id(mqtt::kConnectorPrefix) ||
+      (!connection.is_local && std::ranges::any_of(needs_.settings.gateway_prefixes, begins_id))) {
     return ReasonCode::kClientIdentifierNotValid;
   }
   // E-082: MQTT 3.1.1 assigns a client id only to a clean session, and 3.1 never assigns one.
@@ -112,7 +126,7 @@ ReasonCode ConnectFlow::check(const Connection& connection, const mqtt::Connect&
 bool ConnectFlow::is_banned(Connection& connection, std::string_view client_id,
                             std::string_view user_name, Instant now) {
   const access::Bans* bans = needs_.settings.bans.get();
-  if (bans == nullptr ||
+  if (bans == nullptr || connection.is_connector ||
       !bans->find({client_id, user_name, session::host_in(connection.address)}, now)) {
     return false;
   }
@@ -142,6 +156,9 @@ void ConnectFlow::authenticated(Connection& connection, access::AuthenticationRe
   if (refusal == ReasonCode::kSuccess && connection.certificate_name != nullptr &&
       result.principal.user_name != *connection.certificate_name) {
     refusal = ReasonCode::kBadUserNameOrPassword;
+  }
+  if (refusal == ReasonCode::kSuccess && result.principal.user_name == mqtt::kConnectorUser) {
+    refusal = ReasonCode::kNotAuthorized;  // That user has all rights.
   }
   if (refusal != ReasonCode::kSuccess) {
     needs_.lifecycle.refuse(connection, refusal);
@@ -188,7 +205,7 @@ void ConnectFlow::ask_owner(Connection& connection, std::unique_ptr<PendingConne
   }
   // An operator may have removed the user while the password was checked.
   if (const std::string_view user = connect->principal.user_name.view();
-      !user.empty() && connection.certificate_name == nullptr &&
+      !user.empty() && !connection.is_connector && connection.certificate_name == nullptr &&
       needs_.settings.logins != nullptr && !needs_.settings.logins->can_log_in({user, false})) {
     needs_.lifecycle.refuse(connection, connect->key.client_id.view(),
                             ReasonCode::kBadUserNameOrPassword);

@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "broker/front/common/mutant.h"
+#include "broker/front/state/connector_peer.h"
+#include "broker/mqtt/text/connector_terms.h"
 #include "broker/session/facts.h"
 
 namespace godwit::front {
@@ -122,7 +124,7 @@ bool SessionStart::send_connack(Connection& connection, const PendingConnect& co
     if (connect.session_expiry_seconds != connect.session_expiry_asked_seconds) {
       writer.number(PropertyId::kSessionExpiryInterval, connect.session_expiry_seconds);  // E-003
     }
-    if (limits.receive_maximum != 65'535) {
+    if (limits.receive_maximum != 65'535 && !connection.is_connector) {
       writer.number(PropertyId::kReceiveMaximum, limits.receive_maximum);
     }
     const Offers& offers = needs_.settings.offers;
@@ -133,7 +135,15 @@ bool SessionStart::send_connack(Connection& connection, const PendingConnect& co
     if (!offers.retained_messages) {
       writer.number(PropertyId::kRetainAvailable, 0);
     }
-    writer.number(PropertyId::kMaximumPacketSize, limits.codec.maximum_packet_size);
+    writer.number(
+        PropertyId::kMaximumPacketSize,
+        limits.codec.maximum_packet_size + (connection.is_connector ? kConnectorExtraBytes : 0));
+    for (const std::string& filter : connect.stored_filters) {
+      writer.pair(mqtt::kFilterTerm, filter);
+    }
+    if (connect.asks_public_name) {
+      writer.pair(kViaProperty, public_name(needs_.settings.shards.placement_key));
+    }
     if (connect.client_id_assigned) {
       writer.text(PropertyId::kAssignedClientIdentifier, connect.key.client_id);
     }

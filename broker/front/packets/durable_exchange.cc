@@ -2,6 +2,7 @@
 
 #include "broker/front/common/mutant.h"
 #include "broker/front/shards/message_bytes.h"
+#include "broker/front/state/connector_peer.h"
 
 namespace godwit::front {
 
@@ -132,7 +133,10 @@ void DurableExchange::deliver(const records::Delivered& delivered, Instant now) 
     needs_.admission.count_message(delivered.record.size());
   }
   const records::MessageRecord record = read_record(delivered.record);
-  const mqtt::Publish publish = to_publish(record, delivered.age);
+  mqtt::Publish publish = to_publish(record, delivered.age);
+  if (connection->is_connector) {
+    publish.properties = with_place(publish.properties, delivery, properties_);
+  }
   const DeliveryFlags flags{.qos = delivery.qos,
                             .retain = delivery.retain,
                             .dup = delivery.dup,

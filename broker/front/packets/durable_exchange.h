@@ -65,6 +65,7 @@ class DurableExchange {
   [[nodiscard]] Connection* find(const records::Owner& owner);
 
   Needs needs_;
+  Bytes properties_;  // These are of the last message for a connector.
 };
 
 }  // namespace godwit::front

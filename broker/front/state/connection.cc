@@ -21,7 +21,11 @@ std::string_view client_id_of(const Connection& connection) {
 }
 
 mqtt::DecodeContext decode_context(const Connection& connection, const mqtt::CodecLimits& limits) {
-  return {.version = connection.version, .sender = mqtt::Sender::kClient, .limits = limits};
+  // A dead letter has more levels and properties than its message.
+  constexpr mqtt::CodecLimits kOfConnectors{mqtt::kPacketSizeCeiling, UINT16_MAX, UINT16_MAX};
+  return {.version = connection.version,
+          .sender = mqtt::Sender::kClient,
+          .limits = connection.is_connector ? kOfConnectors : limits};
 }
 
 Instant keep_alive_deadline(const Connection& connection) {

@@ -88,6 +88,7 @@ struct Connection {
   bool answered_early : 1 = false;  // Copied from PeerInfo.
   bool is_bridge : 1 = false;       // The CONNECT had mqtt::kBridgeBit.
   bool is_local : 1 = false;        // The peer is a PeerKind::kLocalClient.
+  bool is_connector : 1 = false;    // The peer is a PeerKind::kConnector.
   bool is_quiet : 1 = false;        // Copied from PeerInfo.
   bool is_suspended : 1 = false;    // Input and output wait for the renewal of a lease (P-7).
   bool wants_reasons : 1 = false;   // MQTT-3.1.2-29: a PUBACK may have a Reason String.

@@ -13,6 +13,7 @@ enum class PeerKind : std::uint8_t {
   kClient,
   kGatewaySocket,  // A gateway reads and writes the socket.
   kLocalClient,    // A gateway's MQTT client in this process has no socket.
+  kConnector,      // A connector of this node has the other end of the socket pair.
 };
 
 // The client ids of each gateway's local clients begin with one of these texts.

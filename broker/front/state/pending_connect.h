@@ -30,6 +30,7 @@ struct PendingConnect {
   access::Principal principal;  // Set once authenticated.
   mqtt::ProtocolVersion version{};
   bool is_bridge = false;
+  bool asks_public_name = false;
   bool clean_start = false;
   bool has_user_name = false;  // The CONNECT has one, proven or not.
   bool client_id_assigned = false;

@@ -28,6 +28,7 @@ struct NewSocket {
   std::uint16_t listener = 0;       // Index into IoThreadSettings::listener_names.
   std::unique_ptr<Stream> stream;   // Null for plain TCP.
   gateway::GatewayId gateway = {};  // It takes the input instead of the front.
+  bool is_connector = false;        // It comes from a connector, and has no listener.
 };
 
 // A gateway's socket takes this along to another thread.

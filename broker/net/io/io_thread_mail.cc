@@ -115,7 +115,9 @@ void IoThread::accept(NewSocket& fresh, front::Turn& turn) {
   front::PeerInfo info = peer(std::move(fresh.address), fresh.listener);
   info.shakes_hands = fresh.stream != nullptr && !fresh.stream->ready();
   const bool speaks_mqtt = fresh.gateway == gateway::GatewayId::kNone;
-  info.kind = speaks_mqtt ? front::PeerKind::kClient : front::PeerKind::kGatewaySocket;
+  info.kind = fresh.is_connector ? front::PeerKind::kConnector
+              : speaks_mqtt      ? front::PeerKind::kClient
+                                 : front::PeerKind::kGatewaySocket;
   const auto index =
       phase_ == Phase::kRunning ? needs_.front.accept(std::move(info), turn) : std::nullopt;
   if (!index) {

@@ -29,9 +29,14 @@ class NodeOperations final : public admin::Operations {
   };
   using HealthNow = std::function<Health()>;
   using Cluster = std::function<admin::ClusterFacts()>;
+  using AddMetrics = std::function<void(MetricSheet&)>;
   // The sheets must outlive this object.
-  NodeOperations(std::vector<const MetricSheet*> sheets, HealthNow health, Cluster cluster)
-      : sheets_(std::move(sheets)), health_(std::move(health)), cluster_(std::move(cluster)) {}
+  NodeOperations(std::vector<const MetricSheet*> sheets, HealthNow health, Cluster cluster,
+                 AddMetrics add)
+      : sheets_(std::move(sheets)),
+        health_(std::move(health)),
+        cluster_(std::move(cluster)),
+        add_(std::move(add)) {}
 
   void set_phase(Phase phase) { phase_.store(phase, std::memory_order_release); }
 
@@ -40,11 +45,13 @@ class NodeOperations final : public admin::Operations {
   [[nodiscard]] admin::CpuGrant cpu_grant() const override;
   [[nodiscard]] admin::ClusterFacts cluster() const override { return cluster_(); }
   [[nodiscard]] const std::vector<const MetricSheet*>& sheets() const override { return sheets_; }
+  void add_changing_metrics(MetricSheet& sheet) const override { add_(sheet); }
 
  private:
   const std::vector<const MetricSheet*> sheets_;
   const HealthNow health_;
   const Cluster cluster_;
+  const AddMetrics add_;
   std::atomic<Phase> phase_{Phase::kStarting};
 };
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "broker/client/client.h"
-#include "broker/node/io_share.h"
+#include "broker/node/process/io_share.h"
 #include "broker/node/shards/node_shards.h"
 #include "tests/unit/net/loopback.h"
 #include "tests/unit/node/store_kit.h"

@@ -25,7 +25,8 @@ void ClientMover::list_clients() {
   std::array<std::vector<ConnectionId>, 4> by_ease;
   connections_.for_each([&](const Connection& connection) {
     // An HTTP client would not follow the reference to another node.
-    if (const SessionSlot* slot = connection.slot(); slot != nullptr && !connection.is_local) {
+    if (const SessionSlot* slot = connection.slot();
+        slot != nullptr && !connection.is_local && !connection.is_connector) {
       const bool has_will = slot->in_shard != nullptr && slot->in_shard->will;
       const bool persists = slot->session.expiry_interval_seconds > 0;
       by_ease.at((has_will ? 0U : 2U) + (persists ? 1U : 0U)).push_back(connection.id);

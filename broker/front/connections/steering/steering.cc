@@ -75,9 +75,10 @@ void Steering::expel(const access::Bans& who, std::string_view explanation) {
   needs_.connections.for_each([&](Connection& connection) {
     const bool has_logged_in =
         connection.is<Open>() || connection.is<AwaitShard>() || connection.is<AwaitOpen>();
-    if (!has_logged_in || !who.find({client_id_of(connection), user_name_of(connection),
-                                     session::host_in(connection.address)},
-                                    needs_.now)) {
+    if (!has_logged_in || connection.is_connector ||
+        !who.find({client_id_of(connection), user_name_of(connection),
+                   session::host_in(connection.address)},
+                  needs_.now)) {
       return;
     }
     InShard* its = connection.is<Open>() ? connection.slot()->in_shard.get() : nullptr;

@@ -1,0 +1,14 @@
+add_room(runner
+  SOURCES carrier.cc kinds.cc link.cc runner.cc start_mark.cc trial.cc
+  HEADERS board.h carrier.h kinds.h link.h runner.h start_mark.h surroundings.h trial.h
+  MAY_USE base os mqtt crypto client net connector
+  PACKAGES fmt::fmt)
+
+# A kind whose option is off has no room.
+foreach(kind bridge webhook postgresql kafka rabbitmq)
+  if(TARGET room_${kind})
+    string(TOUPPER ${kind} name)
+    target_link_libraries(room_runner PRIVATE room_${kind})
+    target_compile_definitions(room_runner PRIVATE GODWIT_HAS_${name})
+  endif()
+endforeach()

@@ -1,0 +1,65 @@
+#include "broker/connector/runner/trial.h"
+
+#include <algorithm>
+
+#include "broker/connector/runner/kinds.h"
+#include "broker/connector/session/letter.h"
+#include "broker/net/sockets/poll_timeout.h"
+
+namespace godwit::runner {
+namespace {
+
+// A trial has no messages in either direction.
+class TrialPort final : public connector::Port {
+ public:
+  explicit TrialPort(const Surroundings& node)
+      : node_(node), deadline_(node.clock.now() + std::chrono::seconds(10)) {}
+
+  [[nodiscard]] bool is_ready() const { return is_ready_; }
+  [[nodiscard]] const std::string& warning() const { return warning_; }
+
+ private:
+  bool wait(Instant until, std::span<pollfd> others) override {
+    poll(others.data(), others.size(), net::poll_timeout(now(), std::min(until, deadline_)));
+    return now() < deadline_;
+  }
+  Awaited awaited() override { return {{}, deadline_}; }
+  [[nodiscard]] const Clock& clock() const override { return node_.clock; }
+  void ready() override {
+    is_ready_ = true;
+    deadline_ = now();
+  }
+  void warn(std::string_view text) override { warning_ = text; }
+  [[nodiscard]] bool is_trial() const override { return true; }
+  Result<std::string, connector::Fault> secret(const std::string& path) override {
+    return read_secret(path);
+  }
+  [[nodiscard]] std::string_view cluster_name() const override { return node_.cluster_name; }
+  [[nodiscard]] std::string_view life() const override { return "0000000000000000"; }
+  const connector::Outgoing* next() override { return nullptr; }
+  void delivered(const connector::Outgoing& /*message*/) override {}
+  void reject(const connector::Outgoing& /*message*/, std::string_view /*why*/) override {}
+  [[nodiscard]] bool is_rejecting() const override { return false; }
+  std::uint32_t suspect(const connector::Outgoing& /*message*/) override { return 0; }
+  [[nodiscard]] bool has_room() const override { return false; }
+  std::uint64_t publish(const connector::Incoming& /*message*/) override { return 1; }
+  [[nodiscard]] std::uint64_t published() const override { return 0; }
+
+  const Surroundings& node_;
+  Instant deadline_;
+  bool is_ready_ = false;
+  std::string warning_ = "the target has not answered within 10 s";
+};
+
+}  // namespace
+
+Result<void> try_target(const connector::Definition& definition, const Surroundings& node) {
+  TrialPort port(node);
+  const auto ended = attempt(definition, port);
+  if (ended && port.is_ready()) {
+    return {};
+  }
+  return fail(Error{connector::presentable(ended ? port.warning() : ended.error().text)});
+}
+
+}  // namespace godwit::runner

@@ -1,0 +1,160 @@
+#include "broker/node/connectors/connectors.h"
+
+#include <utility>
+
+#include "broker/config/connectors.h"
+#include "broker/connector/runner/trial.h"
+#include "broker/front/state/connector_peer.h"
+#include "broker/node/connectors/connector_metrics.h"
+
+namespace godwit::node {
+
+Connectors::Connectors(const config::Config& config, const Needs& needs)
+    : needs_(needs),
+      shards_(needs.shards.settings()),
+      surroundings_{
+          .clock = needs.clock,
+          .log = needs.log,
+          .connect =
+              [&front = needs.front](net::OwnedSocket socket) {
+                front.post_always(net::NewSocket{
+                    .socket = std::move(socket), .address = "connector", .is_connector = true});
+              },
+          .cluster_name = front::public_name(shards_.placement_key),
+          .directory = config.has_disk() ? config.storage.directory : std::string(),
+          .limits = config.limits.session.codec},
+      config_(config) {}
+
+void Connectors::start() {
+  needs_.access.when_in_force([this] {
+    is_started_ = true;
+    look();
+  });
+}
+
+void Connectors::configure(const config::Config& config) {
+  {
+    const std::lock_guard lock(mutex_);
+    config_ = config;
+  }
+  records_ = nullptr;
+  look();
+}
+
+void Connectors::look() {
+  // Without connectors, a survey can only find the queue of one that other nodes define.
+  constexpr Duration kIdle = std::chrono::seconds(10);
+  const std::lock_guard lock(mutex_);
+  if (!is_started_ || is_stopped_) {
+    return;
+  }
+  if (auto records = needs_.access.state(); records != records_) {
+    records_ = std::move(records);
+    plan_ = plan_connectors(config_, records_->stored.connectors());
+  }
+  if (is_surveying_ || (plan_.empty() && slots_.empty() && needs_.clock.now() < idle_until_)) {
+    return;
+  }
+  idle_until_ = shards_.is_clustered ? needs_.clock.now() + kIdle : kNever;
+  is_surveying_ = true;
+  for (auto& [name, slot] : slots_) {
+    slot.before_survey();
+  }
+  needs_.shards.post([this](shard_server::ShardServer& server) {
+    needs_.service.post([this, survey = take_survey(server)] { follow(survey); });
+  });
+}
+
+void Connectors::follow(const Survey& survey) {
+  const std::lock_guard lock(mutex_);
+  is_surveying_ = false;
+  if (is_stopped_) {
+    return;
+  }
+  for (const auto& [name, planned] : plan_) {
+    slots_.try_emplace(name, name, surroundings_);
+  }
+  for (const auto& [name, queue] : survey.queues) {
+    slots_.try_emplace(name, name, surroundings_);
+  }
+  for (auto& [name, slot] : slots_) {
+    slot.follow(facts_of(name, survey), [this] { needs_.service.post([this] { look(); }); });
+  }
+  std::erase_if(slots_, [](const auto& named) { return named.second.is_unused(); });
+}
+
+ConnectorSlot::Facts Connectors::facts_of(const std::string& name, const Survey& survey) const {
+  const std::uint64_t hash = session::hash_of(shards_.placement_key, TenantId(),
+                                              std::string(mqtt::kConnectorPrefix) + name);
+  ConnectorSlot::Facts facts{
+      .is_owner = survey.led.contains(ShardId(static_cast<std::uint16_t>(hash % shards_.count)))};
+  if (const auto queue = survey.queues.find(name); queue != survey.queues.end()) {
+    facts.queue = queue->second;
+  }
+  if (const auto planned = plan_.find(name); planned != plan_.end()) {
+    facts.planned = planned->second;
+    if (!survey.has_level && !shards_.is_in_memory) {
+      facts.planned->task.reset();
+      facts.planned->problem =
+          "connectors need feature level 3, and take nothing until then: upgrade all nodes and run "
+          "`godwit cluster raise-level`";
+    }
+  }
+  return facts;
+}
+
+void Connectors::stop() {
+  std::unique_lock lock(mutex_);
+  is_stopped_ = true;
+  for (auto& [name, slot] : slots_) {
+    slot.stop();
+  }
+  lock.unlock();  // The slots no longer change, and readers need not wait for the threads.
+  for (auto& [name, slot] : slots_) {
+    slot.join();
+  }
+}
+
+void Connectors::add_metrics(MetricSheet& sheet) const {
+  const std::lock_guard lock(mutex_);
+  for (const auto& [name, slot] : slots_) {
+    add_connector_metrics(name, slot, sheet);
+  }
+}
+
+std::vector<connector::Status> Connectors::statuses() const {
+  const std::lock_guard lock(mutex_);
+  std::vector<connector::Status> all;
+  for (const auto& [name, slot] : slots_) {
+    if (name != kLettersName) {
+      all.push_back(slot.status());
+    }
+  }
+  return all;
+}
+
+Result<std::string, Problems> Connectors::check(std::string_view name,
+                                                std::string_view definition) const {
+  const std::lock_guard lock(mutex_);
+  const auto read = config::connector_from_json(name, definition, config_.connector_settings);
+  if (!read) {
+    return fail(read.error());
+  }
+  return config::connector_json(*read, config_.connector_settings);
+}
+
+Result<void> Connectors::test(std::string_view name) {
+  std::unique_lock lock(mutex_);
+  const auto found = plan_.find(name);
+  if (found == plan_.end() || name == kLettersName) {
+    return fail(Error{"this node has no definition of the connector"});
+  }
+  const Planned planned = found->second;
+  lock.unlock();
+  if (!planned.task) {
+    return fail(Error{planned.problem});
+  }
+  return runner::try_target(planned.task->definition, surroundings_);
+}
+
+}  // namespace godwit::node

@@ -1,0 +1,43 @@
+#include "broker/node/connectors/survey.h"
+
+#include "broker/mqtt/text/connector_names.h"
+#include "broker/shard/maintenance/directory.h"
+#include "broker/shard_server/server/shard_server.h"
+
+namespace godwit::node {
+namespace {
+
+connector::QueueCounts counts_of(const shard::DurableSession& session, shard::Shard& shard,
+                                 records::ShardTime now) {
+  const records::ShardTime oldest = shard::Directory(shard, now).oldest_time(session).value_or(now);
+  return {.taken = session.row.next_sequence.value() - 1,
+          .waiting = session.queue.size() + session.window.size(),
+          .rejected = session.row.rejected,
+          .dead_lettered = session.row.dead_lettered,
+          .dropped = session.row.dropped,
+          .waiting_bytes = session.row.queued_bytes + session.window_bytes,
+          .oldest_age_seconds = session::whole_seconds(now - std::min(oldest, now))};
+}
+
+}  // namespace
+
+Survey take_survey(shard_server::ShardServer& server) {
+  const shard_server::LocalShards& shards = server.shards();
+  Survey survey{.has_level = shards.identity().level >= membership::kScaleLevel};
+  for (const shard_server::LocalShard& local : shards) {
+    if (!local.leadership) {
+      continue;
+    }
+    survey.led.insert(local.id);
+    shard::Shard& shard = local.replica->shard();
+    for (const shard::DurableSession* session : shard.sessions().connectors()) {
+      if (session->row.client_id.starts_with(mqtt::kConnectorPrefix)) {
+        survey.queues.emplace(session->row.client_id.substr(mqtt::kConnectorPrefix.size()),
+                              counts_of(*session, shard, local.replica->clock().at(shards.now())));
+      }
+    }
+  }
+  return survey;
+}
+
+}  // namespace godwit::node
