@@ -131,7 +131,7 @@ class OneNode(CommonTest):
         self.godwit.start()
         for client_id, user, code in ("a", "other", 0), ("$connector/x", "other", 0x85), ("b", "$connector", 0x87):
             with RawClient(self.godwit.port) as client:
-                self.assertEqual(client.connect(client_id, user_name=user, password="a long secret").reason, code)
+                self.assertEqual(client.connect(client_id, user_name=user, password=b"a long secret").reason, code)
 
     def test_a_restored_backup_has_its_backlog_under_new_ids(self):
         self.hook.answer = 503
