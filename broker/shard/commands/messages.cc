@@ -217,7 +217,12 @@ void Shard::operator()(const records::Requeue& requeue) {
       !message->is_for_subscribers()) {
     return;
   }
-  if (SessionDelivery::sends_at_once(*session) || fits_queue(*session, cost_of(record, {}))) {
+  // An operator copies dead letters to the end of their queue before removing them from its head.
+  // A full queue takes those, because it drops only letters without a publisher.
+  const bool is_moved = session->row.client_id == mqtt::kDeadLetterSession &&
+                        session->row.refuses && message->publisher != 0;
+  if (is_moved || SessionDelivery::sends_at_once(*session) ||
+      fits_queue(*session, cost_of(record, {}))) {
     session->row.requeued = requeue.mark;
     give(*session, record, {.qos = message->qos});
   }

@@ -117,6 +117,29 @@ std::optional<records::ShardTime> Directory::oldest_time(const DurableSession& s
   return first.empty() ? std::nullopt : time_of(first.front().message);
 }
 
+bool Directory::copy_queued(const DurableSession& session, records::QueueSequence from,
+                            std::size_t count, std::vector<QueuedRecord>& to) {
+  const auto rows = session.queue.peek_from(shard_.sessions_.store_of(session), from, count);
+  if (!rows) {
+    return false;
+  }
+  std::size_t bytes = 0;
+  for (auto row = rows->begin(); row != rows->end() && bytes < kShownBodyBytesMax; ++row) {
+    const auto body = shard_.bodies_.read(row->message.body);
+    if (!body) {
+      return false;
+    }
+    to.push_back({row->sequence, Bytes(body->record.begin(), body->record.end())});
+    bytes += row->message.size_bytes;
+    shard_.bodies_.trim();  // Otherwise a shard without entries would keep all that is read.
+  }
+  return true;
+}
+
+Result<Bytes> Directory::piece_of(const records::PayloadRef& ref, std::uint32_t piece) const {
+  return read_piece(shard_.reader_.rows(), ref, piece);
+}
+
 // --- one session ---------------------------------------------------------------------------------
 
 session::QueueFacts Directory::queue() const {

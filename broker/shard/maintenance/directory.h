@@ -9,6 +9,11 @@
 
 namespace godwit::shard {
 
+struct QueuedRecord {
+  records::QueueSequence sequence;
+  Bytes record;
+};
+
 class Directory final : public session::SessionDirectory, private session::SessionView {
  public:
   // `now` may be later than the last entry.
@@ -24,6 +29,12 @@ class Directory final : public session::SessionDirectory, private session::Sessi
   [[nodiscard]] session::QueueFacts waiting_in(std::uint64_t group) override;
   // Returns when the shard got the first message of the window or the queue, if there is one.
   [[nodiscard]] std::optional<records::ShardTime> oldest_time(const DurableSession& session) const;
+
+  // Adds up to `count` messages of a queue from this sequence on, and fewer if they are large.
+  // Returns false if the store cannot be read.
+  [[nodiscard]] bool copy_queued(const DurableSession& session, records::QueueSequence from,
+                                 std::size_t count, std::vector<QueuedRecord>& to);
+  [[nodiscard]] Result<Bytes> piece_of(const records::PayloadRef& ref, std::uint32_t piece) const;
 
  private:
   [[nodiscard]] const SessionView* show(const DurableSession* session);

@@ -54,6 +54,8 @@ class Bodies {
   // Returns a view that is valid until the next entry, even if the body is released. Returns
   // nothing if the body cannot be read; the reader keeps the error.
   [[nodiscard]] std::optional<View> read(records::BodyRef body);
+  // Brings the cache nearer to its limit, as each entry does. All views become invalid.
+  void trim();
 
   // Writes new blocks and changed reference counts as rows.
   void flush(storage::Batch& to);
@@ -90,7 +92,6 @@ class Bodies {
   void count_cached(Block& block);
   // Removes the block from the blocks in memory, and returns it.
   [[nodiscard]] std::unique_ptr<Block> take_out(records::BlockNumber number);
-  void trim();
 
   const records::Keys& keys_;
   StateReader& reader_;

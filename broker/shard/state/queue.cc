@@ -92,6 +92,51 @@ std::vector<QueueRow> Queue::peek(const QueueStore& store, std::size_t count) co
   return rows;
 }
 
+std::optional<std::vector<QueueRow>> Queue::peek_from(const QueueStore& store,
+                                                      records::QueueSequence from,
+                                                      std::size_t count) const {
+  bool is_read = true;
+  const auto page_from = [&](records::QueueSequence first) {
+    QueuePage page;
+    store.reader.first(
+        Table::kQueue,
+        storage::with_prefix_from(store.keys.pages(store.session),
+                                  store.keys.page(store.session, first)),
+        [&](ByteView key, ByteView value) {
+          page = records::decode_page(value, records::sequence_of(key)).value_or(QueuePage());
+          is_read = is_read && !page.empty();
+        });
+    return page;
+  };
+  std::vector<QueueRow> rows;
+  const auto take = [&](const auto& some) {
+    for (auto row = some.begin(); row != some.end() && rows.size() < count; ++row) {
+      if (row->sequence >= from) {
+        from = records::after(rows.emplace_back(*row).sequence);
+      }
+    }
+  };
+  take(reading_);
+  if (stored_ > 0) {
+    from = std::max({from, head_.page, head().row});
+    // A key has the first sequence of its page, and sequences may have gaps.
+    const std::uint64_t back_max = from.value() - head_.page.value();
+    QueuePage page;
+    for (std::uint64_t back = kPageRowsMax;; back += std::min(back, back_max - back)) {
+      page = page_from(records::QueueSequence(from.value() - std::min(back, back_max)));
+      if (back >= back_max || (!page.empty() && page.front().sequence <= from)) {
+        break;
+      }
+    }
+    for (; !page.empty() && rows.size() < count;
+         page = page_from(records::after(page.back().sequence))) {
+      take(page);
+    }
+  }
+  take(unwritten_);
+  return is_read && store.reader.error().empty() ? std::optional(std::move(rows)) : std::nullopt;
+}
+
 Queue::Head Queue::head() const {
   return reading_.empty() ? head_ : Head{head_.page, reading_.front().sequence};
 }

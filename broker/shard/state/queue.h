@@ -49,6 +49,11 @@ class Queue {
   // Returns the first `count` rows and changes nothing. A failed read ends the result early.
   [[nodiscard]] std::vector<records::QueueRow> peek(const QueueStore& store,
                                                     std::size_t count) const;
+  // Returns up to `count` rows from this sequence on, without reading all pages before them. The
+  // result is empty only behind the last row, and nothing means a failed read.
+  [[nodiscard]] std::optional<std::vector<records::QueueRow>> peek_from(const QueueStore& store,
+                                                                        records::QueueSequence from,
+                                                                        std::size_t count) const;
 
   // Writes the rows that are only in memory as pages.
   void flush(const QueueStore& store, storage::Batch& to);
