@@ -18,6 +18,11 @@ namespace godwit::admin {
 
 using Json = nlohmann::ordered_json;
 
+// A field of this type is an object with any members.
+struct ObjectText {
+  std::string text;
+};
+
 template <class T>
 struct Fields;
 

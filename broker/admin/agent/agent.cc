@@ -64,7 +64,8 @@ std::string Agent::answer(std::string_view question) {
   auto body =
       dispatch<LookQuestion, SteerQuestion, ConnectionsQuestion, BacklogsQuestion, TraceStart,
                TraceRead, StatusQuestion, RecordQuestion, ConfigurationQuestion, ReloadQuestion,
-               LogLevelsQuestion, ContinueQuestion, OfShard<HoldingQuestion>, OfShard<MarkQuestion>,
+               LogLevelsQuestion, ContinueQuestion, ConnectorsQuestion, TrialQuestion,
+               OfShard<AddresseeQuestion>, OfShard<HoldingQuestion>, OfShard<MarkQuestion>,
                OfShard<SessionsQuestion>, OfShard<SubscribersQuestion>, OfShard<GroupsQuestion>,
                OfShard<WaitingQuestion>, OfShard<QueuesQuestion>, OfShard<UserQuestion>,
                OfShard<TableQuestion>>(parse_as<Envelope>(question).value_or(Envelope()));
@@ -170,6 +171,31 @@ Outcome<Nothing> Agent::reply_to(const TraceStart& question) {
 Outcome<TraceReply> Agent::reply_to(const TraceRead& question) {
   const auto own = std::ranges::find(question.from, own_name(), &TraceCursor::node);
   return traces_.read(question.id, own == question.from.end() ? 0 : own->next, question.ends_it);
+}
+
+// --- connectors ----------------------------------------------------------------------------------
+
+Outcome<ConnectorsQuestion::Reply> Agent::reply_to(const ConnectorsQuestion& question) {
+  ConnectorsQuestion::Reply reply;
+  for (connector::Status& status : connectors_of(host_)) {
+    if (question.name.empty()) {
+      reply.emplace_back(std::move(status)).definition.clear();
+    } else if (status.name == question.name) {
+      reply.push_back(std::move(status));
+    }
+  }
+  return reply;
+}
+
+Outcome<TrialQuestion::Reply> Agent::reply_to(const TrialQuestion& question) {
+  const std::unique_lock lock(trial_mutex_, std::try_to_lock);
+  if (!lock.owns_lock()) {
+    return problem(kUnavailable, "It is busy with another test. Try again.");
+  }
+  const Result<void> tried = host_.connectors() != nullptr
+                                 ? host_.connectors()->test(question.name)
+                                 : fail(Error{"The node runs no connectors."});
+  return tried ? std::nullopt : std::optional(tried.error().text);
 }
 
 // --- the node ------------------------------------------------------------------------------------

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <functional>
+#include <mutex>
 #include <string>
 #include <string_view>
 
@@ -47,6 +48,8 @@ class Agent {
   [[nodiscard]] Host& host() { return host_; }
   [[nodiscard]] Visits& visits() { return visits_; }
   [[nodiscard]] std::string own_name() const;
+  // Whoever takes dead letters out of their queue holds this mutex.
+  [[nodiscard]] std::mutex& letters_mutex() { return letters_mutex_; }
 
  private:
   void answer_or_relay(std::string_view question, const Host::Reply& reply);
@@ -59,6 +62,8 @@ class Agent {
   [[nodiscard]] Outcome<BacklogsReply> reply_to(const BacklogsQuestion& question);
   [[nodiscard]] Outcome<Nothing> reply_to(const TraceStart& question);
   [[nodiscard]] Outcome<TraceReply> reply_to(const TraceRead& question);
+  [[nodiscard]] Outcome<ConnectorsQuestion::Reply> reply_to(const ConnectorsQuestion& question);
+  [[nodiscard]] Outcome<TrialQuestion::Reply> reply_to(const TrialQuestion& question);
   [[nodiscard]] Outcome<NodeFacts> reply_to(const StatusQuestion& question);
   [[nodiscard]] Outcome<RecordReply> reply_to(const RecordQuestion& question);
   [[nodiscard]] Outcome<ConfigurationReply> reply_to(const ConfigurationQuestion& question);
@@ -78,6 +83,8 @@ class Agent {
   Visits visits_;
   TraceLogs traces_;
   NodeStatus status_;
+  std::mutex letters_mutex_;
+  std::mutex trial_mutex_;  // A trial may take long, so trials get only one of the threads.
   Workers workers_{"admin-agent"};
 };
 

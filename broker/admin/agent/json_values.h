@@ -33,6 +33,8 @@ template <class T>
       array.push_back(json_of(one));
     }
     return array;
+  } else if constexpr (std::is_same_v<T, ObjectText>) {
+    return parse_json(value.text).value_or(Json::object());
   } else {
     return Json(value);
   }
@@ -94,6 +96,8 @@ template <class T>
     return typed_schema("array", schema_of<typename T::value_type>(components));
   } else if constexpr (std::is_same_v<T, bool>) {
     return typed_schema("boolean");
+  } else if constexpr (std::is_same_v<T, ObjectText>) {
+    return typed_schema("object");
   } else {
     return typed_schema(std::is_integral_v<T> ? "integer" : "string");
   }

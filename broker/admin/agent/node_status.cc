@@ -1,7 +1,10 @@
 #include "broker/admin/agent/node_status.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
+#include <set>
 
 #include "base/telemetry/stages.h"
 #include "broker/admin/metrics/process_metrics.h"
@@ -64,7 +67,53 @@ LoadFacts load_facts_of(const Host& host, const ProcessMetrics& process) {
           .threads = process.threads};
 }
 
+void add_connector(const connector::Status& status, NodeFacts& node) {
+  node.connectors_known.push_back(status.name);
+  if (!status.is_owner) {
+    return;
+  }
+  node.connectors_owned.push_back(status.name);
+  const auto raise_alarm = [&](const char* name, const std::string& what) {
+    node.alarms.push_back({name, {}, fmt::format("The connector {} {}", status.name, what)});
+  };
+  if (status.missing > 0) {
+    raise_alarm(
+        "connector_misses_messages",
+        fmt::format("has taken {} messages that are neither delivered, waiting nor dead letters.",
+                    status.missing));
+  }
+  if (status.state == "undefined") {
+    raise_alarm("connector_undefined",
+                "has a queue that still fills, and no definition. Define it again, or remove it.");
+  } else if (status.state == "blocked") {
+    raise_alarm("connector_blocked", "is blocked: " + status.last_error);
+  }
+}
+
 }  // namespace
+
+std::vector<connector::Status> connectors_of(const Host& host) {
+  return host.connectors() != nullptr ? host.connectors()->statuses()
+                                      : std::vector<connector::Status>();
+}
+
+void note_unowned_connectors(std::vector<NodeFacts>& nodes) {
+  std::set<std::string> settled;
+  for (const NodeFacts& node : nodes) {
+    settled.insert(node.connectors_owned.begin(), node.connectors_owned.end());
+  }
+  for (NodeFacts& node : nodes) {
+    for (const std::string& name : node.connectors_known) {
+      if (settled.insert(name).second) {
+        node.alarms.push_back(
+            {"connector_without_owner", node.node,
+             fmt::format("No node that answers runs the connector {}. Its shard needs a leader, "
+                         "and every storage node needs its definition.",
+                         name)});
+      }
+    }
+  }
+}
 
 void NodeStatus::look() {
   for (Drops* drops : {&all_drops_, &node_full_, &overtaken_}) {
@@ -109,25 +158,29 @@ std::vector<AlarmFacts> NodeStatus::alarms() const {
 
 NodeFacts NodeStatus::facts() const {
   const ProcessMetrics process = read_process_metrics(host_.operations().cpu_grant());
-  return {.version = host_.operations().version().version,
-          .ready = host_.operations().readiness() == Readiness::kReady,
-          .uptime_seconds = session::whole_seconds(host_.now() - host_.shape().started),
-          .connections = host_.metric("godwit_connections"),
-          .sessions = host_.metric("godwit_sessions"),
-          .subscriptions = host_.metric("godwit_subscriptions"),
-          .queued_messages = host_.metric("godwit_queue_messages"),
-          .retained_messages = host_.metric("godwit_retained_messages"),
-          .received = host_.metric("godwit_publish_received_total"),
-          .sent = host_.metric("godwit_publish_sent_total"),
-          .dropped = host_.metric("godwit_messages_dropped_total"),
-          .refused = host_.metric("godwit_publish_refused_total"),
-          .shards_led = host_.metric("godwit_shards_led"),
-          .memory_bytes = process.resident_memory_bytes,
-          .alarms = alarms(),
-          .stage_bounds_microseconds = {Histogram::kBoundsMicroseconds.begin(),
-                                        Histogram::kBoundsMicroseconds.end()},
-          .stages = stages_in(host_.operations().sheets()),
-          .load = load_facts_of(host_, process)};
+  NodeFacts node{.version = host_.operations().version().version,
+                 .ready = host_.operations().readiness() == Readiness::kReady,
+                 .uptime_seconds = session::whole_seconds(host_.now() - host_.shape().started),
+                 .connections = host_.metric("godwit_connections"),
+                 .sessions = host_.metric("godwit_sessions"),
+                 .subscriptions = host_.metric("godwit_subscriptions"),
+                 .queued_messages = host_.metric("godwit_queue_messages"),
+                 .retained_messages = host_.metric("godwit_retained_messages"),
+                 .received = host_.metric("godwit_publish_received_total"),
+                 .sent = host_.metric("godwit_publish_sent_total"),
+                 .dropped = host_.metric("godwit_messages_dropped_total"),
+                 .refused = host_.metric("godwit_publish_refused_total"),
+                 .shards_led = host_.metric("godwit_shards_led"),
+                 .memory_bytes = process.resident_memory_bytes,
+                 .alarms = alarms(),
+                 .stage_bounds_microseconds = {Histogram::kBoundsMicroseconds.begin(),
+                                               Histogram::kBoundsMicroseconds.end()},
+                 .stages = stages_in(host_.operations().sheets()),
+                 .load = load_facts_of(host_, process)};
+  for (const connector::Status& status : connectors_of(host_)) {
+    add_connector(status, node);
+  }
+  return node;
 }
 
 }  // namespace godwit::admin

@@ -37,4 +37,9 @@ class NodeStatus {
   Drops overtaken_{"overtaken"};
 };
 
+// Any thread may call these two functions.
+[[nodiscard]] std::vector<connector::Status> connectors_of(const Host& host);
+// Takes all nodes that answer. The first that knows a connector without an owner gets an alarm.
+void note_unowned_connectors(std::vector<NodeFacts>& nodes);
+
 }  // namespace godwit::admin

@@ -250,6 +250,24 @@ struct RelayQuestion {
 };
 GODWIT_FIELDS(RelayQuestion, request);
 
+// --- connectors ----------------------------------------------------------------------------------
+
+GODWIT_FIELDS(connector::Status, name, kind, source, definition, is_owner, state, is_subscribed,
+              last_error, last_error_milliseconds, taken, delivered, waiting, dead, missing,
+              waiting_bytes, oldest_age_seconds, received);
+
+struct ConnectorsQuestion {
+  using Reply = std::vector<connector::Status>;
+  std::string name;  // Without a name the reply has all connectors, and no definitions.
+};
+GODWIT_FIELDS(ConnectorsQuestion, name);
+
+struct TrialQuestion {
+  using Reply = std::optional<std::string>;  // It says why the trial of the target has failed.
+  std::string name;
+};
+GODWIT_FIELDS(TrialQuestion, name);
+
 // --- the node ------------------------------------------------------------------------------------
 
 struct AlarmFacts {
@@ -302,10 +320,13 @@ struct NodeFacts {
   std::vector<std::uint32_t> stage_bounds_microseconds;
   std::vector<StageFacts> stages;
   std::optional<LoadFacts> load;  // Version 0.2.0 does not send it.
+  std::vector<std::string> connectors_known = {};
+  std::vector<std::string> connectors_owned = {};
 };
 GODWIT_FIELDS(NodeFacts, node, version, ready, uptime_seconds, connections, sessions, subscriptions,
               queued_messages, retained_messages, received, sent, dropped, refused, shards_led,
-              memory_bytes, alarms, stage_bounds_microseconds, stages, load);
+              memory_bytes, alarms, stage_bounds_microseconds, stages, load, connectors_known,
+              connectors_owned);
 
 struct StatusQuestion {
   using Reply = NodeFacts;

@@ -125,6 +125,20 @@ Outcome<Mark> ShardAnswers::to(const MarkQuestion& question) {
   return after(visited, mark);
 }
 
+Outcome<Addressee> ShardAnswers::to(const AddresseeQuestion& question) {
+  const auto rest = [](std::uint64_t max, std::uint64_t used) { return max - std::min(max, used); };
+  Addressee addressee;
+  const auto visited = visits_.shard(shard_, [&](const ReplicaView& view) {
+    if (const auto* session = view.shard->sessions().find(TenantId(), question.client_id)) {
+      const records::SessionRow& row = session->row;
+      addressee = {session->number.value(), row.user_name, row.requeued,
+                   rest(row.queue_messages_max, session->queue.size()),
+                   rest(row.queue_bytes_max, row.queued_bytes)};
+    }
+  });
+  return after(visited, addressee);
+}
+
 // --- lists in pages ------------------------------------------------------------------------------
 
 template <class Item, class Add>

@@ -32,6 +32,7 @@ class ShardAnswers {
 
   [[nodiscard]] Outcome<std::optional<Holding>> to(const HoldingQuestion& question);
   [[nodiscard]] Outcome<Mark> to(const MarkQuestion& question);
+  [[nodiscard]] Outcome<Addressee> to(const AddresseeQuestion& question);
   [[nodiscard]] Outcome<Listed<session::SessionFacts>> to(const SessionsQuestion& question);
   [[nodiscard]] Outcome<Listed<SubscriberFacts>> to(const SubscribersQuestion& question);
   [[nodiscard]] Outcome<std::vector<GroupFacts>> to(const GroupsQuestion& question);

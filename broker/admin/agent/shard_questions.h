@@ -89,6 +89,22 @@ struct MarkQuestion {
 };
 GODWIT_FIELDS(MarkQuestion, client_id, filter, with_queue, with_read_ahead, next_sequence);
 
+// An Addressee is a session as one sees it who gives it messages by records::Requeue.
+struct Addressee {
+  std::uint64_t session = 0;  // It is 0 if there is no session.
+  std::string user;
+  std::uint64_t requeued = 0;
+  std::uint64_t messages_free = 0;
+  std::uint64_t bytes_free = 0;
+};
+GODWIT_FIELDS(Addressee, session, user, requeued, messages_free, bytes_free);
+
+struct AddresseeQuestion {
+  using Reply = Addressee;
+  std::string client_id;
+};
+GODWIT_FIELDS(AddresseeQuestion, client_id);
+
 // --- lists in pages ------------------------------------------------------------------------------
 
 // A PageRest says where a page goes on, and how much room and time it has left.

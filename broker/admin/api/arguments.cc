@@ -81,6 +81,12 @@ std::optional<std::string> fault_of(const Parameter& parameter, Json& value) {
     }
     return value.is_boolean() ? std::nullopt : std::optional("must be true or false, or 1 or 0");
   }
+  if (parameter.type == Type::kObject) {
+    if (!value.is_object()) {
+      return "must be a JSON object";
+    }
+    value = text_of(value);  // The handler gets its text.
+  }
   if (parameter.type != Type::kNumber) {
     return value.is_string() ? fault_of_text(parameter, value) : "must be a text";
   }

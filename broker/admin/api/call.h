@@ -79,6 +79,7 @@ class Call {
   [[nodiscard]] Host& host() const { return agent_.host(); }
   [[nodiscard]] Visits& visits() const { return agent_.visits(); }
   [[nodiscard]] std::string own_name() const { return agent_.own_name(); }
+  [[nodiscard]] std::mutex& letters_mutex() const { return agent_.letters_mutex(); }
 
   // Asks all nodes at once, or only the node of this name.
   template <class Question>

@@ -43,9 +43,10 @@ constexpr const char* kOpenApiFrame = R"({
 
 Json parameter_schema(const Parameter& parameter) {
   using enum Parameter::Type;
-  Json schema = typed_schema(parameter.type == kNumber ? "integer"
-                             : parameter.type == kFlag ? "boolean"
-                                                       : "string");
+  Json schema = typed_schema(parameter.type == kNumber   ? "integer"
+                             : parameter.type == kFlag   ? "boolean"
+                             : parameter.type == kObject ? "object"
+                                                         : "string");
   schema["description"] = parameter.help;
   if (parameter.type == kChoice) {
     schema["enum"] = split(parameter.choices, ' ');

@@ -18,7 +18,16 @@ namespace godwit::admin {
 inline constexpr std::string_view kApiPrefix = "/api/v1/";
 
 struct Parameter {
-  enum class Type : std::uint8_t { kText, kTopic, kFilter, kHost, kChoice, kNumber, kFlag };
+  enum class Type : std::uint8_t {
+    kText,
+    kTopic,
+    kFilter,
+    kHost,
+    kChoice,
+    kNumber,
+    kFlag,
+    kObject
+  };
   std::string_view name;
   Type type = Type::kText;
   std::string_view help;
@@ -26,7 +35,7 @@ struct Parameter {
   bool is_private = false;        // The audit line leaves it out.
   std::string_view choices = {};  // They are separated by blanks.
   std::uint64_t min = 0;
-  std::uint64_t max = UINT32_MAX;  // This bounds a number, or the bytes of a text.
+  std::uint64_t max = UINT32_MAX;  // This bounds a number, or the bytes of a text or object.
   std::optional<std::uint64_t> fallback = {};
 };
 
@@ -46,7 +55,7 @@ struct Route {
   // The handler judges by what this node has stored, so the node catches up first (Call::catch_up).
   bool reads_replicas = true;
   // Another node may pass the request here (continuation.h). The handler then must not ask the
-  // nodes.
+  // nodes, unless a mutex lets only one such request run.
   bool is_continued = false;
   // The handler needs replicas or a disk, so an edge node passes the request to a storage node.
   bool needs_storage = false;
@@ -57,7 +66,7 @@ struct Route {
 
 [[nodiscard]] std::span<const Route> routes();
 
-// Each of these is in the file of its name in routes/.
+// Each of these is in the file of its name in routes/ or connectors/.
 [[nodiscard]] std::vector<Route> client_routes();
 [[nodiscard]] std::vector<Route> list_routes();
 [[nodiscard]] std::vector<Route> retained_routes();
@@ -65,6 +74,8 @@ struct Route {
 [[nodiscard]] std::vector<Route> trace_routes();
 [[nodiscard]] std::vector<Route> access_routes();
 [[nodiscard]] std::vector<Route> node_routes();
+[[nodiscard]] std::vector<Route> connector_routes();
+[[nodiscard]] std::vector<Route> letter_routes();
 
 [[nodiscard]] std::vector<Route> joined(std::initializer_list<std::vector<Route>> lists);
 

@@ -18,6 +18,7 @@ set(PAGE_SCRIPTS
     script/views/client.js
     script/views/tree.js
     script/views/retained.js
+    script/views/connectors.js
     script/views/live.js
     script/views/explain.js
     script/views/trace.js

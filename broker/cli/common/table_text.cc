@@ -43,7 +43,8 @@ void add_field_rows(const admin::Json& object, const std::string& indent,
                     std::vector<TableRow>& rows) {
   for (const auto& field : object.items()) {
     // The first two are printed in other ways, and the third repeats `payload`.
-    if (field.key() == "missing" || field.key() == "items" || field.key() == "payload_base64") {
+    if ((field.key() == "missing" && field.value().is_array()) || field.key() == "items" ||
+        field.key() == "payload_base64") {
       continue;
     }
     std::string name = indent + printable(field.key());

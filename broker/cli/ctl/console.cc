@@ -29,7 +29,8 @@ void Console::fail_with(const ApiFailure& failure) {
 
 void Console::note_missing(const admin::Json& answer) {
   for (const admin::Json& one : answer.value("missing", admin::Json::array())) {
-    if (std::find(missing_.begin(), missing_.end(), one) == missing_.end()) {
+    // The field of this name in a connector is a number of messages.
+    if (one.is_object() && std::find(missing_.begin(), missing_.end(), one) == missing_.end()) {
       missing_.push_back(one);
       fmt::print(stderr, "godwit: node {} is missing. {}\n", cell_of(one, "node"),
                  cell_of(one, "reason"));

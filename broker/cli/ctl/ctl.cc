@@ -14,6 +14,7 @@
 #include "broker/admin/api/api.h"
 #include "broker/cli/common/ask_password.h"
 #include "broker/cli/common/table_text.h"
+#include "broker/cli/ctl/connector_options.h"
 #include "broker/cli/ctl/live_views.h"
 #include "broker/config/print/report.h"
 #include "broker/http/parts.h"
@@ -34,7 +35,7 @@ std::optional<std::uint64_t> whole_number_in(std::string_view text) {
   return error == std::errc() && end == text.end() ? std::optional(number) : std::nullopt;
 }
 
-// Adds the password or the payload, which may come from standard input.
+// Adds the password, the options or the payload, which may come from standard input.
 Result<void> complete_arguments(const CtlCommand& command, Arguments& arguments) {
   if (takes(*command.route, "password")) {
     const auto password =
@@ -43,6 +44,13 @@ Result<void> complete_arguments(const CtlCommand& command, Arguments& arguments)
       return fail(password.error());
     }
     arguments["password"] = as_text(password->view());
+  } else if (takes(*command.route, "options")) {
+    auto options = read_connector_options(
+        command.from_standard_input ? "/dev/stdin" : command.options_file, command.options);
+    if (!options) {
+      return fail(options.error());
+    }
+    arguments["options"] = *std::move(options);
   } else if (command.from_standard_input) {
     auto payload = os::read_file("/dev/stdin", admin::Api::kBodyBytesMax / 2);
     if (!payload || arguments.contains("payload")) {
@@ -96,6 +104,8 @@ Result<admin::Json, ApiFailure> send_route(const RunningNode& node, const admin:
       query += fits ? "" : pair;
     } else if (place == admin::Route::Place::kQuery && text.size() <= kQueryTextBytesMax) {
       query += pair;
+    } else if (parameter.type == kObject) {
+      body[name] = admin::json_of(admin::ObjectText{text});
     } else if (parameter.type == kFlag) {
       body[name] = text == "true";
     } else if (const auto number = whole_number_in(text); number && parameter.type == kNumber) {
@@ -191,6 +201,18 @@ Result<admin::Json, ApiFailure> delete_until_done(const RunningNode& node,
   }
 }
 
+// Each answer about dead letters has the sums since the first request.
+Result<admin::Json, ApiFailure> sweep_until_done(const RunningNode& node, const admin::Route& route,
+                                                 Arguments arguments) {
+  auto answer = send_route(node, route, arguments);
+  while (answer && !answer->at("next").is_null()) {
+    fmt::print(stderr, "{}\n", cell_of(*answer, "message"));
+    arguments["cursor"] = answer->at("next").get<std::string>();
+    answer = send_route(node, route, arguments);
+  }
+  return answer;
+}
+
 std::string answer_for_people(const admin::Route& route, admin::Json answer) {
   if (answer.contains("message")) {
     return cell_of(answer, "message") + '\n';
@@ -224,6 +246,7 @@ void run_route(const RunningNode& node, const CtlCommand& command, Console& cons
     return print_pages(node, command, std::move(arguments), console);
   }
   const auto answer = route.command == "retained delete" ? delete_until_done(node, route, arguments)
+                      : takes(route, "cursor")           ? sweep_until_done(node, route, arguments)
                                                          : send_route(node, route, arguments);
   if (!answer) {
     return console.fail_with(answer.error());
@@ -233,6 +256,9 @@ void run_route(const RunningNode& node, const CtlCommand& command, Console& cons
     return follow_trace(node, answer->at("id").get<std::string>(), command.json, console);
   }
   console.print(command.json ? admin::text_of(*answer) + '\n' : answer_for_people(route, *answer));
+  if (route.command == "dead retry" && answer->at("failed") != 0) {
+    console.fail_with({"some of the chosen letters were not given back."});
+  }
   for (const admin::Json& item : answer->value("items", admin::Json::array())) {
     if (cell_of(item, "reload.applied") == "no") {
       console.fail_with({"node " + cell_of(item, "node") + " keeps its earlier configuration."});

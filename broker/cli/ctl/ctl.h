@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <vector>
 
 #include "broker/admin/api/route.h"
 #include "broker/cli/common/subcommand.h"
@@ -17,8 +18,10 @@ struct CtlCommand {
   const admin::Route* route = nullptr;                // It is null for `godwit ctl top`.
   std::map<std::string, std::string> arguments = {};  // A flag that is set has the text "true".
   bool json = false;
-  bool from_standard_input = false;  // The password or payload comes from there.
-  std::uint32_t frames = 0;          // `top` ends after so many; 0 means never.
+  bool from_standard_input = false;       // The password, payload or options come from there.
+  std::uint32_t frames = 0;               // `top` ends after so many; 0 means never.
+  std::vector<std::string> options = {};  // See connector_options.h.
+  std::string options_file = {};
 };
 
 // Returns the exit code.

@@ -31,6 +31,8 @@ constexpr std::array kNouns{
     Noun{"users", "List or change users"},
     Noun{"rules", "List or change access rules"},
     Noun{"bans", "Keep clients out, or let them in again"},
+    Noun{"connectors", "Look at connectors, or define, pause, test or remove one"},
+    Noun{"dead", "List dead letters, give them back to their sessions, or discard them"},
     Noun{"config", "Show or reload the configuration of running nodes"},
     Noun{"log", "Show or set log levels"},
 };
@@ -122,6 +124,17 @@ class CtlSubcommand final : public Subcommand {
       if (parameter.is_private) {
         leaf.add_flag("--stdin", command_.from_standard_input,
                       "Read the " + std::string(parameter.name) + " from standard input");
+      }
+      if (parameter.type == admin::Parameter::Type::kObject) {
+        leaf.add_option(
+                "options", command_.options,
+                "Each is OPTION=VALUE or a JSON object. Repeat out, in and parameters for a list")
+            ->type_name("TEXT");
+        leaf.add_option("--file", command_.options_file,
+                        "Read the options from this JSON file first")
+            ->type_name("FILE")
+            ->excludes("--stdin");
+        continue;
       }
       // Other users could read a password among the arguments of a process.
       if (parameter.name != "cursor" && parameter.name != "password") {

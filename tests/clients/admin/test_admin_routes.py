@@ -344,7 +344,9 @@ class ThreeNodes(Tour, AdminOfCluster):
         self.assertFalse(self.admin.call("POST", "/cluster/raise-level")["raised"])
         self.admin.call("POST", "/cluster/remove", name=self.away[0], to_one=True)
         # test_admin_spread.py uses the last route, after which this removal would be refused.
-        self.assertEqual(self.admin.routes() - self.admin.used, {("POST", "/cluster/copies")})
+        # tests/connectors uses those of connectors and dead letters.
+        unused = {one for one in self.admin.routes() - self.admin.used if not one[1].startswith(("/connectors", "/dead"))}
+        self.assertEqual(unused, {("POST", "/cluster/copies")})
 
     def test_nodes_that_were_away_or_join_get_users_and_bans(self):
         self.begin(count=4)
@@ -409,6 +411,7 @@ class ThreeNodes(Tour, AdminOfCluster):
         upgrade(old)
         self.wait(lambda: not admin.get("/nodes")["missing"], "the upgraded member")
         self.assertEqual(admin.get("/cluster")["level"], 1)
+        self.assertIn("feature level 3", admin.problem("PUT", "/connectors/{name}", name="a", options={}).detail)
         admin.call("DELETE", SESSION, client_id="a")
         self.wait(lambda: self.admin_at(old).get("/cluster")["level"] == 2, "the level")
         self.stop(old)

@@ -11,6 +11,7 @@
 #include "broker/admin/api/arguments.h"
 #include "broker/admin/api/routes/publishing.h"
 #include "broker/admin/api/routes/user_end.h"
+#include "broker/mqtt/text/connector_names.h"
 
 namespace godwit::admin {
 
@@ -53,6 +54,10 @@ struct Success {
   std::string message;
   Ability needed = Ability::kNone;
 };
+
+tl::unexpected<Problem> reserved_for_connectors() {
+  return problem(kRefused, "This name belongs to the connectors. `connectors pause` stops one.");
+}
 
 Done confirm_record(const Call& call, const Publication& record, Success success) {
   std::string message = std::move(success.message);
@@ -149,6 +154,9 @@ bool is_in_no_file(const Call& call, const std::string& name) {
 // comes in again, a removal that was cut short, or that 0.2.0 has made, is completed.
 Outcome<Done> change_user(const Call& call, const std::string& name,
                           const std::optional<std::string>& hash, std::string message) {
+  if (name == mqtt::kConnectorUser) {
+    return reserved_for_connectors();
+  }
   const std::shared_ptr<const AccessState> before = call.host().access();
   const StoredAccess::Entry* entry = before->stored.find(StoredAccess::key_of(kUserRecord, name));
   if (entry != nullptr && entry->record.text.empty()) {
@@ -288,6 +296,10 @@ template <bool IsSet>
 Outcome<Done> change_ban(const Call& call) {
   const std::string kind = call.text("kind");
   std::string name = call.text("name");
+  if (IsSet &&
+      (kind == "user" ? name == mqtt::kConnectorUser : name.starts_with(mqtt::kConnectorPrefix))) {
+    return reserved_for_connectors();
+  }
   Ability needed = kind == "user" ? Ability::kUserNames : Ability::kNone;
   if (kind == "address") {
     const auto range = access::AddressRange::parse(name);

@@ -1,6 +1,7 @@
 // These routes show and change one client.
 #include "broker/admin/api/routes/lookup.h"
 #include "broker/admin/api/routes/session_change.h"
+#include "broker/mqtt/text/connector_names.h"
 
 namespace godwit::admin {
 
@@ -77,7 +78,13 @@ Outcome<QueueContents> show_queue(const Call& call) {
 
 template <front::Steering::Act Which>
 Outcome<Done> act_on_client(const Call& call) {
-  return change_session(call, Which);
+  const std::string id = call.text("client_id");
+  if (Which != front::Steering::Act::kDisconnect && id.starts_with(mqtt::kConnectorPrefix)) {
+    return problem(kRefused,
+                   "This session belongs to the connectors. Only `connectors remove` discards a "
+                   "backlog, and only `dead clear` the dead letters.");
+  }
+  return change_session(call, Which, id);
 }
 
 std::vector<Route> routes_that_show_a_client() {

@@ -66,13 +66,17 @@ Outcome<Caller> show_caller(const Call& call) {
 }
 
 Outcome<Page<NodeFacts>> list_nodes(const Call& call) {
-  return list_by_node<NodeFacts>(call, StatusQuestion(),
-                                 [](const std::string& node, NodeFacts facts, auto& items) {
-                                   for (AlarmFacts& alarm : facts.alarms) {
-                                     alarm.node = node;
-                                   }
-                                   items.emplace_back(std::move(facts)).node = node;
-                                 });
+  auto page = list_by_node<NodeFacts>(call, StatusQuestion(),
+                                      [](const std::string& node, NodeFacts facts, auto& items) {
+                                        for (AlarmFacts& alarm : facts.alarms) {
+                                          alarm.node = node;
+                                        }
+                                        items.emplace_back(std::move(facts)).node = node;
+                                      });
+  if (page && call.text("node").empty()) {
+    note_unowned_connectors(page->items);
+  }
+  return page;
 }
 
 Outcome<Page<AlarmFacts>> list_alarms(const Call& call) {

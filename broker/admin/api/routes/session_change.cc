@@ -17,10 +17,10 @@ constexpr Duration kAttemptTime = std::chrono::milliseconds(500);
 
 class SessionChange {
  public:
-  SessionChange(const Call& call, Act act)
+  SessionChange(const Call& call, Act act, std::string client_id)
       : call_(call),
         act_(act),
-        client_id_(call.text("client_id")),
+        client_id_(std::move(client_id)),
         filter_(call.text("filter")),
         shard_(call.visits().shard_of(client_id_)),
         until_(call.host().now() + kChangeTime) {}
@@ -177,8 +177,9 @@ class SessionChange {
 
 }  // namespace
 
-Outcome<Done> change_session(const Call& call, front::Steering::Act act) {
-  return SessionChange(call, act).run();
+Outcome<Done> change_session(const Call& call, front::Steering::Act act,
+                             const std::string& client_id) {
+  return SessionChange(call, act, client_id).run();
 }
 
 }  // namespace godwit::admin

@@ -10,7 +10,8 @@
 
 namespace godwit::admin {
 
-// The call has the argument `client_id`, and `filter` for kUnsubscribe.
-[[nodiscard]] Outcome<Done> change_session(const Call& call, front::Steering::Act act);
+// The call has the argument `filter` for kUnsubscribe.
+[[nodiscard]] Outcome<Done> change_session(const Call& call, front::Steering::Act act,
+                                           const std::string& client_id);
 
 }  // namespace godwit::admin

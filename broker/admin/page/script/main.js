@@ -11,6 +11,7 @@ const kViews = [
   {title: 'Clients', names: Object.keys(kLists),
     make: (place) => (place.id ? client_view : list_view)(place)},
   {title: 'Retained', names: ['retained'], make: retained_view},
+  {title: 'Connectors', names: ['connectors'], make: connectors_view},
   {title: 'Live', names: ['live'], make: live_view},
   {title: 'Explain', names: ['explain'], make: explain_view},
   {title: 'Trace', names: ['trace'], make: trace_view},

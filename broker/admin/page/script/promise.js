@@ -91,6 +91,7 @@ function exceptions_of(survey) {
       'A listener with durability "memory" acknowledges QoS 1 before it is on disk.',
     has_alarm('store_is_old_copy') && 'A store lacks what its node had acknowledged.',
     has_alarm('lane_lost') && 'A shard takes no publishes of one node.',
+    has_alarm('connector_misses_messages') && 'A connector misses messages that it had taken.',
     has_alarm('messages_dropped') &&
       'Messages were dropped in the last minute; a full queue drops acknowledged ones too.',
   ].filter(Boolean);

@@ -110,6 +110,16 @@ declare namespace Api {
     will: { message: Message; delay_seconds: number } | null;
     last_closed: Closing | null; last_refused: Closing | null; missing: Missing[];
   }
+  interface Connector {
+    name: string; kind: string; source: string; owner: string | null; state: string;
+    last_error: string; last_error_milliseconds: number; taken: number; delivered: number;
+    waiting: number; dead: number; missing: number; waiting_bytes: number;
+    oldest_age_seconds: number; received: number;
+  }
+  interface DeadLetter {
+    time: string; reason: string; session: string; error: string; message: Message;
+  }
+  interface Swept { message: string; failed: number; next: string | null }
   interface Level { level: string; topic: string; has_message: boolean; has_children: boolean }
   interface Watched { time_ms: number; node: string; client_id: string; message: Message }
   interface Traced {

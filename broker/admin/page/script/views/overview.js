@@ -3,6 +3,7 @@
 const kOverviewPauseMs = 2000;
 
 const queues_link = () => el('a', {href: '#/queues'}, 'Show the longest queues');
+const connectors_link = () => el('a', {href: '#/connectors'}, 'Show the connectors');
 
 /**
  * What to do about an alarm, beyond what the node says.
@@ -14,6 +15,10 @@ const kAdvice = {
     ' An edge node leaves the list by itself.'],
   not_ready: () => 'That passes if it starts or copies. If it lasts, look at the other nodes.',
   disk_space_low: queues_link,
+  connector_blocked: connectors_link,
+  connector_misses_messages: connectors_link,
+  connector_undefined: connectors_link,
+  connector_without_owner: connectors_link,
   messages_dropped: () =>
     [el('a', {href: '#/trace?filter=%23'}, 'Trace the messages'), ' · ', queues_link()],
 };

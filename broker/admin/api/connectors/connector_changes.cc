@@ -1,0 +1,223 @@
+#include "broker/admin/api/connectors/connector_changes.h"
+
+#include <fmt/format.h>
+
+#include <iterator>
+
+#include "broker/admin/api/connectors/survey.h"
+#include "broker/admin/api/routes/publishing.h"
+#include "broker/admin/api/routes/session_change.h"
+#include "broker/mqtt/text/connector_names.h"
+
+namespace godwit::admin {
+namespace {
+
+constexpr std::ptrdiff_t kStoredConnectorsMax = 64;
+constexpr std::uint32_t kConnectorsLevel = 3;
+
+// Raising the level ends the way back to a release, so that is left to the operator.
+Outcome<void> check_connectors_level(const Call& call) {
+  ClusterFacts page;
+  auto visited = call.visits().service([&] { page = call.host().operations().cluster(); });
+  const bool is_low = call.host().shape().is_clustered ? page.level < kConnectorsLevel
+                                                       : page.available_level.has_value();
+  if (visited && is_low) {
+    return problem(kRefused,
+                   "Nothing is changed. Connectors need feature level 3. Upgrade all nodes, and "
+                   "run `godwit cluster raise-level`.");
+  }
+  return visited;
+}
+
+bool has_connector_record(const Call& call, std::string_view kind) {
+  return call.host().access()->stored.find(StoredAccess::key_of(kind, call.text("name"))) !=
+         nullptr;
+}
+
+// Without `text`, the record is removed.
+Outcome<void> store_connector_record(const Call& call, std::string_view kind,
+                                     const std::optional<std::string>& text) {
+  if (auto allowed = check_connectors_level(call); !allowed) {
+    return allowed;
+  }
+  const std::string name = call.text("name");
+  return publish_all(call, front::kOwnTenant,
+                     {{.topic = StoredAccess::key_of(kind, name),
+                       .payload = text ? StoredAccess::value_of({name, *text}) : "",
+                       .retain = true}});
+}
+
+// Returns the text to store.
+Outcome<std::string> checked_definition(const Call& call) {
+  const connector::Control* control = call.host().connectors();
+  if (control == nullptr) {
+    return problem(kRefused, "This node runs no connectors.");
+  }
+  auto definition = control->check(call.text("name"), call.text("options"));
+  if (!definition) {
+    std::string detail;
+    for (const Error& one : definition.error()) {
+      detail += (detail.empty() ? "" : "; ") + one.text;
+    }
+    return problem(kInvalid, "Nothing is changed: " + detail);
+  }
+  const std::shared_ptr<const AccessState> access = call.host().access();
+  const StoredAccess::Range all = access->stored.all(kConnectorRecord);
+  if (std::distance(all.begin(), all.end()) >= kStoredConnectorsMax &&
+      !has_connector_record(call, kConnectorRecord)) {
+    return problem(
+        kRefused, fmt::format("{} connectors are stored. Remove one first.", kStoredConnectorsMax));
+  }
+  return *std::move(definition);
+}
+
+Outcome<Sighting> find_defined_connector(const Call& call) {
+  auto seen = find_connector(call);
+  if (seen && seen->status.source.empty()) {
+    return problem(kRefused, "The connector has no definition. Define it again, or remove it.");
+  }
+  return seen;
+}
+
+Outcome<Sighting> change_pause(const Call& call, bool is_paused) {
+  const auto stored = store_connector_record(
+      call, kPauseRecord, is_paused ? std::optional(std::string()) : std::nullopt);
+  if (!stored) {
+    return fail(stored.error());
+  }
+  const auto is_reached = [&](const Sighting& seen) {
+    return seen.status.is_owner && (seen.status.state == "paused") == is_paused;
+  };
+  return await_connector(call, is_reached,
+                         "The change is stored, but the connector does not show it yet.");
+}
+
+// Returns when no node follows the stored definition any more.
+Outcome<Sighting> withdraw_definition(const Call& call) {
+  if (const auto stored = store_connector_record(call, kConnectorRecord, std::nullopt); !stored) {
+    return fail(stored.error());
+  }
+  const auto is_reached = [](const Sighting& seen) {
+    const connector::Status& status = seen.status;
+    const bool is_settled = status.source.empty() ? !status.is_owner || status.state == "undefined"
+                                                  : status.is_owner && status.is_subscribed;
+    return is_settled && !seen.sources.contains("api");
+  };
+  return await_connector(call, is_reached,
+                         "The stored definition is removed, but the connector does not show that "
+                         "yet, and keeps its backlog. Repeat the request.");
+}
+
+// Returns the number of messages that waited just before the end.
+Outcome<std::uint64_t> discard_backlog(const Call& call) {
+  const std::string name = call.text("name");
+  if (!call.visits().catch_up(call.host().now() + kAnswerTime)) {
+    return problem(kUnconfirmed, "The connector still has its backlog. Repeat the request.");
+  }
+  if (has_connector_record(call, kConnectorRecord)) {
+    return problem(kRefused, "The connector was defined again meanwhile, and keeps its backlog.");
+  }
+  ShardReader shards(call);
+  const auto queue = queue_of_connector(call, shards, name);
+  if (!queue || !*queue) {
+    return queue ? Outcome<std::uint64_t>(0U) : fail(queue.error());
+  }
+  const auto ended =
+      change_session(call, front::Steering::Act::kEndSession, session_of_connector(name));
+  if (!ended) {
+    return fail(ended.error());
+  }
+  return (*queue)->messages + (*queue)->in_flight;
+}
+
+Outcome<void> check_removal(const Call& call) {
+  if (session_of_connector(call.text("name")) == mqtt::kDeadLetterSession) {
+    return problem(kRefused, "That is no connector. `dead clear` discards the dead letters.");
+  }
+  if (has_connector_record(call, kConnectorRecord)) {
+    return {};
+  }
+  const auto seen = find_connector(call);
+  if (seen && seen->sources.contains("file")) {
+    return problem(kRefused,
+                   "Nothing is changed. The configuration file defines this connector. Take it out "
+                   "of the file of every node and reload, and then remove it.");
+  }
+  return seen || has_connector_record(call, kPauseRecord) ? Outcome<void>() : fail(seen.error());
+}
+
+}  // namespace
+
+Outcome<Done> set_connector(const Call& call) {
+  const auto allowed = check_connectors_level(call);
+  const auto definition = allowed ? checked_definition(call) : fail(allowed.error());
+  const auto stored = definition ? store_connector_record(call, kConnectorRecord, *definition)
+                                 : fail(definition.error());
+  if (!stored) {
+    return fail(stored.error());
+  }
+  const auto is_reached = [&](const Sighting& one) {
+    return one.status.is_owner && one.status.source == "api" &&
+           one.status.definition == *definition && one.status.is_subscribed;
+  };
+  const auto seen = await_connector(
+      call, is_reached, "The definition is stored, but the connector does not follow it yet.");
+  if (!seen) {
+    return fail(seen.error());
+  }
+  return Done{fmt::format("The definition is in force. The connector is {} at node {}.",
+                          seen->status.state, seen->node)};
+}
+
+Outcome<Done> pause_connector(const Call& call) {
+  auto seen = find_defined_connector(call);
+  seen = seen ? change_pause(call, true) : seen;
+  if (!seen) {
+    return fail(seen.error());
+  }
+  return Done{"The connector is paused. Its queue goes on taking messages."};
+}
+
+Outcome<Done> resume_connector(const Call& call) {
+  auto seen = find_defined_connector(call);
+  if (!seen) {
+    return fail(seen.error());
+  }
+  // A pause ends the wait for the next attempt. It is taken back even if it is not confirmed.
+  const bool waits = seen->status.is_subscribed &&
+                     (seen->status.state == "blocked" || seen->status.state == "retrying");
+  const auto paused = waits ? change_pause(call, true) : seen;
+  seen = change_pause(call, false);
+  if (!seen || !paused) {
+    return fail(seen ? paused.error() : seen.error());
+  }
+  return Done{fmt::format("The connector is resumed, and is {} at node {}.", seen->status.state,
+                          seen->node)};
+}
+
+Outcome<ConnectorRemoved> remove_connector(const Call& call) {
+  const auto allowed = check_removal(call);
+  const auto seen = allowed ? withdraw_definition(call) : fail(allowed.error());
+  if (seen && seen->sources.contains("file")) {
+    return ConnectorRemoved{
+        "The stored definition is removed. The configuration file defines the connector again, "
+        "and it keeps its backlog."};
+  }
+  const auto unpaused =
+      seen ? store_connector_record(call, kPauseRecord, std::nullopt) : fail(seen.error());
+  const auto discarded = unpaused ? discard_backlog(call) : fail(unpaused.error());
+  if (!discarded) {
+    return fail(discarded.error());
+  }
+  const std::string message =
+      fmt::format("The connector is removed. Messages discarded: {}.", *discarded);
+  const auto gone = await_connector(
+      call, [](const Sighting& one) { return one.node.empty(); },
+      message + " But a node still lists it.");
+  if (!gone) {
+    return fail(gone.error());
+  }
+  return ConnectorRemoved{message, *discarded};
+}
+
+}  // namespace godwit::admin

@@ -1,0 +1,39 @@
+// A ConnectorSurvey is what all nodes say about connectors at one moment. The functions block.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+
+#include "broker/admin/api/call.h"
+#include "broker/admin/api/shard_reader.h"
+
+namespace godwit::admin {
+
+struct Sighting {
+  connector::Status status;       // It is the owner's, if there is one.
+  std::string node;               // This node has given the status.
+  std::set<std::string> sources;  // Nodes differ while a change spreads, or if their files do.
+};
+
+struct ConnectorSurvey {
+  std::map<std::string, Sighting> connectors;
+  std::vector<Missing> missing;
+};
+
+// Asks about the connector that the argument `name` names, or else about all.
+[[nodiscard]] ConnectorSurvey survey_connectors(const Call& call);
+// Fails if no node knows the connector of the call.
+[[nodiscard]] Outcome<Sighting> find_connector(const Call& call);
+// Asks until the condition holds, or fails with kUnconfirmed and the sentence `otherwise`. A
+// connector that no node knows has an empty Sighting.
+[[nodiscard]] Outcome<Sighting> await_connector(
+    const Call& call, const std::function<bool(const Sighting&)>& condition, std::string otherwise);
+
+[[nodiscard]] std::string session_of_connector(const std::string& name);
+// Reads the queue in its shard, which needs no owner. Returns nothing if there is no session.
+[[nodiscard]] Outcome<std::optional<session::QueueFacts>> queue_of_connector(
+    const Call& call, ShardReader& shards, const std::string& name);
+
+}  // namespace godwit::admin
