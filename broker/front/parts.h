@@ -86,8 +86,11 @@ struct Front::Parts {
   // Returns true if the peer keeps sending without reading the replies; its input is then not read.
   // Deliveries alone never reach this limit, so a slow subscriber's acks and pings are still read.
   [[nodiscard]] bool output_is_full(const Connection& connection) const {
+    // A connector stops reading while it sends a large message, so both sides would wait for ever.
+    // Its windows bound its output.
     return connection.write_buffer.size() >=
-           settings.limits.write_buffer_max + settings.limits.codec.maximum_packet_size;
+               settings.limits.write_buffer_max + settings.limits.codec.maximum_packet_size &&
+           !connection.is_connector;
   }
 
   FrontSettings settings;  // Only the bans and the id of the node change (records::NodeNamed).

@@ -122,6 +122,15 @@ class OneNode(CommonTest):
         self.godwit.wait_for_figure("hook", "waiting_messages", 0)
         self.assertEqual(self.godwit.figure("hook", "missing_messages"), 0)
 
+    def test_large_letters_pass_a_large_backlog(self):
+        self.start('[limits]\nmaximum_packet_size = "5 MiB"\n')
+        self.godwit.reload("")
+        self.godwit.wait_for_figure("hook", "undefined", 1)
+        # The prefix makes these topics too long, so each letter leaves while the window still arrives.
+        self.godwit.publish([("t/" + "x" * 65_533, bytes(5_000_000))] * 4 + [("t/a", b"last")])
+        self.reload(remote_prefix="far/")
+        self.expect([b"last"])
+
     def test_no_client_can_pass_for_a_connector(self):
         self.godwit = self.make_godwit()
         users = self.godwit.folder / "users"

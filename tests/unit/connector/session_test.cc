@@ -42,7 +42,7 @@ class ConnectorSession : public testing::Test, private Clock {
   }
   void answer(std::uint16_t id, ReasonCode reason = ReasonCode::kSuccess) {
     receive(mqtt::PublishAck{
-        .type = mqtt::PacketType::kPuback, .packet_id = mqtt::PacketId(id), .reason = reason});
+        .type = mqtt::PacketType::kPuback, .packet_id = mqtt::PacketId(id), .reason_code = reason});
   }
   template <class Packet>
   void receive(const Packet& packet) {
@@ -68,7 +68,7 @@ class ConnectorSession : public testing::Test, private Clock {
     if (const auto* publish = std::get_if<mqtt::Publish>(&packet)) {
       sent_.emplace_back(publish->topic.text());
     } else if (const auto* ack = std::get_if<mqtt::PublishAck>(&packet)) {
-      sent_.push_back((mqtt::is_error(ack->reason) ? "nack " : "ack ") +
+      sent_.push_back((mqtt::is_error(ack->reason_code) ? "nack " : "ack ") +
                       std::to_string(ack->packet_id.value()));
     }
   }
@@ -145,7 +145,7 @@ TEST_F(ConnectorSession, ATargetCannotForgeLettersOrUseWildcards) {
   session.letter_queue_exists();
   session.publish({.topic = "$dead/x"});
   session.publish({.topic = "a#"});
-  EXPECT_THAT(sent(), ElementsAre("$dead/invalid_topic/%24dead%2Fx", "$dead/invalid_topic/a%23"));
+  EXPECT_THAT(sent(), ElementsAre("$dead/invalid_topic/%24dead%2fx", "$dead/invalid_topic/a%23"));
 }
 
 TEST_F(ConnectorSession, TheRateSpacesMessages) {
