@@ -10,6 +10,7 @@ add_room(shard_server
           leader/replies.cc leader/slices.cc
           members/former_members.cc
           members/member_probe.cc members/meta_replica.cc members/rebalancer.cc
+          members/accepted_loss.cc
           members/store_conversion.cc members/stored_member.cc
           members/stored_progress.cc
           payloads/held_input.cc payloads/intake.cc payloads/payload_store.cc payloads/payloads.cc
@@ -38,6 +39,7 @@ add_room(shard_server
           leader/outline_feeds.h leader/replies.h leader/slices.h leader/terms.h
           members/former_members.h
           members/member_probe.h members/meta_replica.h members/rebalancer.h
+          members/accepted_loss.h
           members/store_conversion.h members/stored_member.h members/stored_progress.h
           payloads/held_input.h payloads/intake.h payloads/log_uses.h payloads/payload_store.h
           payloads/payloads.h payloads/transfers.h payloads/whole_records.h

@@ -9,12 +9,14 @@
 #include <utility>
 
 #include "base/os/exit_code.h"
+#include "broker/access/crypto/kernel_random.h"
 #include "broker/cli/backup/offline_store.h"
 #include "broker/config/print/report.h"
 #include "broker/node/store/peer_disks.h"
 #include "broker/node/store/stored_shards.h"
 #include "broker/shard_server/backup/backup_gatherer.h"
 #include "broker/shard_server/common/settings.h"
+#include "broker/shard_server/members/accepted_loss.h"
 
 namespace godwit::cli {
 namespace {
@@ -134,9 +136,12 @@ class Recovery {
           command_.directory));
     }
     for (const node::StoredShard& shard : shards) {
+      if (!shard.missing.empty() || dropped()) {
+        shard_server::accept_loss_of(
+            {shard.shard, static_cast<std::uint16_t>(shards.size()), crypto::make_hash_key()},
+            *shard.recovery, rows(), markers());
+      }
       if (!shard.missing.empty()) {
-        replica::accept_loss(rows(), markers(), shard_server::group_of(shard.shard),
-                             *shard.recovery);
         say_(fmt::format("Shard {} goes on with what is there.", shard.shard.value()));
       }
     }

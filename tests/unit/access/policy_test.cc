@@ -278,5 +278,20 @@ TEST(PolicyBehind, asks_the_first_rules_first_and_keeps_its_own_answer_for_the_r
   EXPECT_FALSE(of_none->allows_all());
 }
 
+TEST(DeadLetterRules, a_reader_needs_both_topics_and_only_a_connector_writes) {
+  constexpr std::string_view kRules = "allow everyone any $dead/#\nallow everyone any open/#\n";
+  const Subject ada{kAda, "a"};
+  EXPECT_TRUE(may(*parsed(kRules), ada, Action::kSubscribe, "$dead/expired/open/1"));
+  EXPECT_FALSE(may(*parsed(kRules), ada, Action::kSubscribe, "$dead/expired/secret"));
+  EXPECT_EQ(access(kRules, ada, "$dead/#"), FilterAccess::kSome);
+  EXPECT_EQ(access(kRules, ada, "$share/g/$dead/+/open/#"), FilterAccess::kAll);
+  EXPECT_EQ(access(kRules, ada, "$dead/+/secret"), FilterAccess::kNone);
+  EXPECT_EQ(access("allow everyone any #", ada, "$dead/#"), FilterAccess::kNone);
+  EXPECT_FALSE(may(*Policy::allow_all(), ada, Action::kPublish, "$dead/expired/open/1"));
+  const Principal connector{TenantId{}, "$connector"};
+  EXPECT_TRUE(may_publish("deny everyone any $dead/#", {connector, "c"}, "$dead/rejected/t"));
+  EXPECT_EQ(access("deny everyone any #", {connector, "c"}, "#"), FilterAccess::kAll);
+}
+
 }  // namespace
 }  // namespace godwit::access

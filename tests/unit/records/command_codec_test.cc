@@ -57,10 +57,10 @@ TEST(CommandCodec, refuses_what_a_field_cannot_be) {
             RecordError::kMalformed);
   EXPECT_EQ(decode_entry(encode({.commands = {Open{.client_id = "a"}}})).error(),
             RecordError::kMalformed);  // The Receive Maximum is 0.
-  EXPECT_EQ(
-      decode_entry(encode({.commands = {Acks{by, {{static_cast<AckKind>(9), mqtt::PacketId(1)}}}}}))
-          .error(),
-      RecordError::kMalformed);
+  EXPECT_EQ(decode_entry(
+                encode({.commands = {Acks{by, {{static_cast<AckKind>(12), mqtt::PacketId(1)}}}}}))
+                .error(),
+            RecordError::kMalformed);
 }
 
 TEST(CommandCodec, survives_whatever_is_cut_or_changed) {

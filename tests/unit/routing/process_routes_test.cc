@@ -153,5 +153,23 @@ TEST(ProcessRoutes, readers_on_other_threads_see_whole_writings_and_never_an_old
   }
 }
 
+TEST(FullQueueRoutes, refuse_until_the_last_is_removed_or_swept) {
+  ProcessRoutes routes({1, 2}, 1);
+  const TenantId full = full_queues_of(kTenant);
+  const auto refuses = [&](const std::string& topic) {
+    return routes.is_refused(ThreadIndex(0), kTenant, name(topic));
+  };
+  ProcessRoutes::Writing(routes).table().add(kTenant, filter("b"), to_shard(1));
+  ProcessRoutes::Writing(routes).table().add(full, filter("a/#"), to_shard(1));
+  ProcessRoutes::Writing(routes).table().add(full, filter("a/#"), to_shard(2));
+  EXPECT_FALSE(refuses("b"));
+  EXPECT_TRUE(numbers_for(routes, 0, "a/1").empty());
+  ProcessRoutes::Writing(routes).table().remove(full, filter("a/#"), to_shard(1));
+  EXPECT_TRUE(refuses("a/1"));
+  ProcessRoutes::Writing(routes).table().sweep(to_shard(2), 0, 1);
+  EXPECT_FALSE(refuses("a/1"));
+  EXPECT_FALSE(ProcessRoutes::Writing(routes).table().has_full_queues());
+}
+
 }  // namespace
 }  // namespace godwit::routing

@@ -51,6 +51,7 @@ class Draw {
         open.expiry_interval_seconds = one_in(4) ? 1 : 1000;
         open.receive_maximum = static_cast<std::uint16_t>(1 + below(4));
         open.queue_messages_max = static_cast<std::uint32_t>(1 + below(20));
+        open.choices = {true, one_in(3), one_in(2), one_in(9)};
         if (one_in(3)) {
           open.will =
               records::Will{record({topic(), "will"}), static_cast<std::uint32_t>(below(2))};
@@ -142,6 +143,9 @@ std::vector<std::string> comparable(std::vector<std::string> words) {
     return word.starts_with("will ") && word.ends_with(" due");
   });
   std::ranges::stable_sort(words, {}, [](const std::string& word) {
+    if (word.starts_with("full ")) {
+      return word;
+    }
     return word.starts_with("deliver ") ? word.substr(0, word.find(" id")) : std::string();
   });
   return words;
@@ -194,6 +198,8 @@ TEST(Replicas, say_the_same_whenever_they_are_written_and_restarted) {
         shaken.restart();
       }
     }
+    ASSERT_EQ(shaken.shard().wills().all(), steady.shard().wills().all()) << "seed " << seed;
+    ASSERT_EQ(shaken.shard().wills().letter_bytes(), steady.shard().wills().letter_bytes());
     ASSERT_EQ(shaken.retained(), steady.retained()) << "seed " << seed;
     ASSERT_EQ(bytes_of_bodies(shaken), bytes_of_bodies(steady)) << "seed " << seed;
     ASSERT_EQ(shaken.rows(storage::Table::kSession), steady.rows(storage::Table::kSession));

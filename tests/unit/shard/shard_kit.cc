@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "broker/records/message_record.h"
+#include "broker/routing/route_table.h"
 
 namespace godwit::shard {
 namespace {
@@ -53,7 +54,8 @@ struct Words {
     return fmt::format("freed {} {}", freed.owner.session.value(), freed.filter);
   }
   std::string operator()(const RouteChanged& changed) const {
-    return fmt::format("route {}{}", changed.add ? "+" : "-", changed.filter);
+    return fmt::format("{} {}{}", routing::is_of_full_queues(changed.tenant) ? "full" : "route",
+                       changed.add ? "+" : "-", changed.filter);
   }
   std::string operator()(const RetainedStored& kept) const {
     BigEndianReader reader(as_bytes(kept.record));
