@@ -157,6 +157,18 @@ class OneNode(CommonTest):
         self.expect([b"1"])
         self.assertNotEqual(self.hook.messages()[0]["id"].split("-")[0], before.split("-")[0])
 
+    def test_an_accepted_loss_gives_new_ids(self):
+        self.hook.answer = 503
+        node = self.start()
+        self.godwit.publish([("t/a", b"1")])
+        before = self.godwit.wait(self.ids, "a request")[0]
+        self.godwit.kill()
+        (node.folder / "markers").unlink()
+        self.assertEqual(run("recover", "--directory", str(node.folder), "--accept-loss").returncode, 0)
+        self.hook.answer = 200
+        self.godwit.start()
+        self.godwit.wait(lambda: self.ids()[-1].split("-")[0] != before.split("-")[0], "a new id")
+
 
 class ThreeNodes(CommonTest):
     def test_an_owner_that_was_frozen_gives_way(self):

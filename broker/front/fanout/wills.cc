@@ -16,6 +16,14 @@ PublishSource source_of(const records::MessageRecord& will, Instant now) {
           .received = now};
 }
 
+// Nobody can refuse a will, so it enters a full queue while the disk has its reserve.
+bool has_no_room(const records::MessageRecord& will, const FrontSettings& settings) {
+  const ShardSettings& shards = settings.shards;
+  return will.qos != mqtt::Qos::kAtMostOnce && shards.space_is_low != nullptr &&
+         shards.space_is_low->load(std::memory_order_relaxed) &&
+         shards.routes->is_refused(settings.self, will.tenant, will.topic);
+}
+
 }  // namespace
 
 // E-021: a will is authorized again, because users, bans and rules may have changed since CONNECT.
@@ -41,6 +49,8 @@ void Wills::match(const records::WillToMatch& will, Instant now) {
   if (records::is_dead_letter(will)) {
     needs_.probe.show({}, publish);
     fire.destinations = needs_.fanout.destinations(publish, source_of(record, now));
+  } else if (has_no_room(record, needs_.settings)) {
+    needs_.probe.message_dropped(DropReason::kQueueFull);
   } else if (!are_all_out_ &&
              is_allowed({{principal, will.client_id}, will.by_password}, publish.topic, now)) {
     needs_.probe.will_published();

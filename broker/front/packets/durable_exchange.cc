@@ -63,6 +63,16 @@ void DurableExchange::refuse(Connection& connection, mqtt::PacketId id, ReasonCo
   }
 }
 
+void DurableExchange::refuse_unless_known(Connection& connection, mqtt::PacketId id,
+                                          ReasonCode reason) {
+  InShard& session = *connection.slot()->in_shard;
+  session.unanswered.insert(id);
+  if (session.refused.insert_or_assign(id, reason).second) {
+    needs_.link.request(session.shard, records::Qos2Receive{.by = session.by, .packet_id = id},
+                        waiter_of(connection));
+  }
+}
+
 bool DurableExchange::has_unanswered(const Connection& connection) {
   return connection.slot()->in_shard->unanswered.size() > 0;
 }
@@ -177,6 +187,7 @@ bool DurableExchange::is_awaited(const Connection& connection, mqtt::PacketId id
 void DurableExchange::operator()(const records::Qos2Received& received) {
   Connection* connection = find(received.owner);
   if (connection != nullptr && is_awaited(*connection, received.packet_id, false)) {
+    connection->slot()->in_shard->refused.erase(received.packet_id);
     needs_.wire.send_ack(*connection, PacketType::kPubrec, received.packet_id,
                          ReasonCode::kSuccess);
     needs_.order.received(*connection);
@@ -185,6 +196,10 @@ void DurableExchange::operator()(const records::Qos2Received& received) {
 
 void DurableExchange::operator()(const records::Qos2Completed& completed) {
   Connection* connection = find(completed.owner);
+  if (connection != nullptr &&
+      connection->slot()->in_shard->refused.contains(completed.packet_id)) {
+    connection->slot()->session.received_qos2.erase(completed.packet_id);
+  }
   if (connection == nullptr || !is_awaited(*connection, completed.packet_id, true)) {
     return;
   }

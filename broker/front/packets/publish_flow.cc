@@ -237,12 +237,24 @@ bool PublishFlow::is_too_much_for_disk(const mqtt::Publish& publish) const {
   needs_.pending_acks.confirm(connection, publish.qos, publish.packet_id, reason, is_queue_full);
 }
 
-// The shard may have accepted a resend at QoS 2 before, so that must get no error. A 3.x client
-// gets none: it loses its connection, and would otherwise pass with each second attempt.
 [[gnu::cold, gnu::noinline]] bool PublishFlow::refuse_for_queue(Connection& connection,
                                                                 const mqtt::Publish& publish) {
-  if (publish.dup && publish.qos == Qos::kExactlyOnce && connection.slot()->is_durable() &&
-      mqtt::is_v5(connection.version)) {
+  const SessionSlot& slot = *connection.slot();
+  const bool is_resent = publish.dup && slot.is_durable();
+  if (is_resent && mqtt::is_v5(connection.version) && publish.qos == Qos::kExactlyOnce) {
+    // An error would be false if the shard has accepted the first attempt.
+    if (note_qos2(connection, publish.packet_id)) {
+      needs_.probe.publish_refused(true);
+      needs_.durable.refuse_unless_known(connection, publish.packet_id, ReasonCode::kQuotaExceeded);
+    }
+    return true;
+  }
+  // A 3.x client resends before it acknowledges anything. If that closed each of its connections,
+  // it could never drain a full queue of its own.
+  if (is_resent && !mqtt::is_v5(connection.version) && !is_too_much_for_disk(publish) &&
+      queue_limits_of(slot.session.principal.user_name.view(), slot.session.key.client_id.view(),
+                      needs_.settings.queue_rules, needs_.settings.limits)
+          .refuses) {
     return false;
   }
   refuse(connection, publish, ReasonCode::kQuotaExceeded, true);

@@ -31,6 +31,19 @@ bool wants_retained(mqtt::RetainHandling handling, bool is_new) {
          (handling == mqtt::RetainHandling::kSendIfNew && is_new);
 }
 
+// In a cluster, a group picks a member without checking which topics that member may see. A full
+// queue that refuses stops all topics of its filters, also those that its client may not see.
+bool needs_all_topics(const SessionSlot& slot, const mqtt::FilterRequest& request,
+                      const FrontSettings& settings) {
+  if (request.filter.is_shared()) {
+    return settings.shards.is_clustered;
+  }
+  return request.options.qos != mqtt::Qos::kAtMostOnce &&
+         queue_limits_of(slot.session.principal.user_name.view(), slot.session.key.client_id.view(),
+                         settings.queue_rules, settings.limits)
+             .refuses;
+}
+
 }  // namespace
 
 void SubscribeFlow::subscribe(Connection& connection, const mqtt::Frame& frame) {
@@ -87,9 +100,8 @@ mqtt::ReasonCode SubscribeFlow::subscribe_one(SessionSlot& slot, const mqtt::Fil
     return ReasonCode::kSharedSubscriptionsNotSupported;
   }
   const auto allowed = needs_.policy.authorize_filter(slot.session.subject(), request.filter);
-  // In a cluster, a group picks a member without checking which topics that member may see.
   const bool is_too_wide =
-      allowed == access::FilterAccess::kSome && is_shared && needs_.link.is_clustered();
+      allowed == access::FilterAccess::kSome && needs_all_topics(slot, request, needs_.settings);
   if (allowed == access::FilterAccess::kNone || is_too_wide) {
     needs_.probe.denied(DeniedAction::kSubscribe);
     return ReasonCode::kNotAuthorized;

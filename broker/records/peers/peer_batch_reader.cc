@@ -30,7 +30,8 @@ class Check {
   bool operator()(const PublishBatch& batch) const { return are_messages(batch.messages, true); }
   bool operator()(const RetainedBatch& batch) const { return are_messages(batch.messages); }
   bool operator()(const Qos2Receive& receive) const {
-    return is_message(receive.message) && are_there(receive.destinations);
+    return (receive.message.empty() || is_message(receive.message)) &&
+           are_there(receive.destinations);
   }
   bool operator()(const PublishSlice& /*slice*/) const { return false; }  // Only leaders make it.
   bool operator()(const Enrolment& /*enrolment*/) const { return false; }
@@ -42,6 +43,7 @@ class Check {
   }
   bool operator()(const GroupAssign& assign) const { return is_there(assign.member_shard); }
   bool operator()(const AwaitArrival& await) const { return are_there(await.outboxes); }
+  bool operator()(const Requeue& requeue) const { return is_message(requeue.message); }
   bool operator()(const Open& open) const { return is_will(open.will); }
   bool operator()(const WillSet& set) const { return is_will(set.will); }
   template <class Other>

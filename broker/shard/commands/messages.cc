@@ -235,6 +235,11 @@ void Shard::operator()(const records::Qos2Receive& receive) {
   if (session == nullptr) {
     return;
   }
+  // Without a message, the command only asks whether the packet id is in use.
+  if (receive.message.empty() && !session->received_qos2.contains(receive.packet_id)) {
+    tell(Qos2Completed{session->owner(), receive.packet_id, false});
+    return;
+  }
   const auto [at, is_new] = session->received_qos2.try_emplace(receive.packet_id);
   if (is_new) {
     send(receive.destinations,
@@ -391,6 +396,9 @@ void Shard::operator()(const records::WillFire& fire) {
   const records::DueWillRow* will = wills_.to_publish(fire.will, counters_.time);
   if (will == nullptr) {
     return;  // The will was published before, or cancelled while this command was in transit.
+  }
+  if (records::is_dead_letter(*will) && fire.destinations == records::Destinations()) {
+    ++effects_->dead_letters_lost;
   }
   std::uint32_t places = 1;  // This shard is the first destination.
   send(fire.destinations, {.message = will->message, .time = counters_.time, .will = fire.will},

@@ -18,10 +18,12 @@ TABLES = (table("[queue]", client_id="archive", when_full="refuse")
 
 
 class FullQueues(MembersTest):
-    def start_with_tables(self, count):
+    def start_with_tables(self, count, rules=None):
         file = self.new_folder() / "godwit.toml"
         file.write_text(TABLES, encoding="utf-8")
-        nodes = self.make_nodes()[:count]
+        if rules:
+            file.with_name("rules").write_text(rules, encoding="utf-8")
+        nodes = self.make_nodes({"access.rules_file": file.with_name("rules")} if rules else None)[:count]
         for node in nodes:
             node.command = (node.command if count > 1 else alone(node.command)) + ["--config", str(file)]
         self.start(*nodes)
@@ -55,6 +57,8 @@ class FullQueues(MembersTest):
         for node in nodes:
             client = self.connected(node, "")
             self.assertEqual([client.publish(topic, qos=1) for topic in ("other", "t/2")], [0, QUOTA_EXCEEDED])
+            client.send_publish("t/2", qos=2, dup=True)
+            self.assertEqual(client.expect(mqtt.PUBREC).reason, QUOTA_EXCEEDED)
         reader = self.connected(entry, "archive", **KEPT)
         missing = {payload for _, payload in publisher.acknowledged}
         while missing:
@@ -118,6 +122,26 @@ class FullQueues(MembersTest):
             self.assertEqual(old.expect_closed(), [])
         reader.cut()
         self.wait(lambda: client.publish("t", qos=1) == 0, "the end of the refusal")
+
+    def test_a_resend_passes_if_it_was_accepted_or_its_client_has_to_drain_a_queue(self):
+        [node] = self.start_with_tables(1)
+        self.connected(node, "tiny", "t", **KEPT).disconnect()
+        for number, dup, reason in ((7, False, 0), (8, True, QUOTA_EXCEEDED), (7, True, 0)):
+            client = self.connected(node, "sender", **KEPT)
+            client.send_publish("t", qos=2, dup=dup, number=number)
+            self.assertEqual(client.expect(mqtt.PUBREC).reason, reason)
+        client.acknowledge(mqtt.PUBREL, 7)
+        self.assertEqual(client.expect(mqtt.PUBCOMP).reason, 0)
+        old = self.connected(node, "archive", version=mqtt.V311, clean=False)
+        old.send_publish("t", b"old", qos=1, dup=True)
+        old.expect(mqtt.PUBACK)
+        reader = self.connected(node, "tiny", **KEPT)
+        self.assertEqual([reader.receive_message().payload for _ in range(2)], [b"", b"old"])
+
+    def test_no_queue_stops_topics_that_its_client_may_not_see(self):
+        [node] = self.start_with_tables(1, "allow everyone any own/#\n")
+        self.assertEqual(self.connected(node, "tiny").subscribe("#", "own/#", qos=1), [NOT_AUTHORIZED, 1])
+        self.connected(node, "other", "#")
 
     def test_no_client_writes_a_letter(self):
         [node] = self.start_with_tables(1)

@@ -253,8 +253,7 @@ std::vector<std::string> ShardKit::publish_records(std::string messages, std::si
   const records::LaneSequence first(published_ + 1);
   published_ += count;
   auto words = apply(records::PublishBatch{lane(), first, std::move(messages)});
-  EXPECT_EQ(words.front(), fmt::format("taken {}", published_));
-  words.erase(words.begin());
+  EXPECT_EQ(std::erase(words, fmt::format("taken {}", published_)), 1U);
   return words;
 }
 
