@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "broker/front/state/connect_packet.h"
+#include "broker/mqtt/text/connector_names.h"
 
 namespace godwit::front {
 namespace {
@@ -19,6 +20,14 @@ ReasonCode check_offers(const Offers& offers, const mqtt::Publish& publish) {
     return ReasonCode::kRetainNotSupported;  // MQTT-3.2.2-14
   }
   return ReasonCode::kSuccess;
+}
+
+// Only a connector may publish such a letter. It frees its original, and the backlog that fills the
+// disk waits behind it.
+bool frees_its_original(const mqtt::Publish& publish, const ShardSettings& shards) {
+  return !publish.retain &&
+         publish.topic.text().starts_with(std::string(mqtt::kDeadPrefix) + "rejected/") &&
+         !shards.is_too_large(publish.payload.size(), publish.properties.raw().size());
 }
 
 }  // namespace
@@ -180,7 +189,8 @@ ReasonCode PublishFlow::check(const SessionSlot& slot, const mqtt::Publish& publ
   const bool may_be_known = slot.is_durable() && publish.qos == Qos::kExactlyOnce && publish.dup;
   if (publish.qos != Qos::kAtMostOnce && !may_be_known &&
       (needs_.settings.is_over_budget(needs_.probe.memory_bytes()) ||
-       is_too_much_for_disk(publish) || cannot_be_retained(has_place))) {
+       is_too_much_for_disk(publish) || cannot_be_retained(has_place)) &&
+      !frees_its_original(publish, needs_.settings.shards)) {
     return ReasonCode::kQuotaExceeded;
   }
   if (publish.qos != Qos::kAtMostOnce && !may_be_known &&

@@ -112,7 +112,8 @@ mqtt::ReasonCode SubscribeFlow::subscribe_one(SessionSlot& slot, const mqtt::Fil
                        (is_shared && session.shares.size() == session::Shares::kMax) ||
                        needs_.settings.is_over_budget(needs_.probe.memory_bytes()) ||
                        (slot.is_durable() && !needs_.link.has_room());
-  if (is_full && !needs_.subscriptions.contains(slot, request.filter)) {
+  if (is_full && !slot.connection->is_connector &&
+      !needs_.subscriptions.contains(slot, request.filter)) {
     return ReasonCode::kQuotaExceeded;
   }
   const bool is_new = needs_.subscriptions.add(slot, request, subscribed.identifier, allowed);

@@ -1,13 +1,14 @@
 """A queue that refuses loses nothing that was acknowledged, and another makes dead letters of what it drops."""
 
 import random
+import shutil
 import time
 import unittest
 
 from connectors.traffic import Publisher
 from kit import mqtt_packets as mqtt
-from kit.broker import run, table
-from kit.members import KEPT, MembersTest, alone
+from kit.broker import TOP, run, table
+from kit.members import KEPT, MembersTest, alone, lose_disk
 from kit.raw_client import RawClient
 
 QUOTA_EXCEEDED, NOT_AUTHORIZED = 0x97, 0x87
@@ -142,6 +143,22 @@ class FullQueues(MembersTest):
         [node] = self.start_with_tables(1, "allow everyone any own/#\n")
         self.assertEqual(self.connected(node, "tiny").subscribe("#", "own/#", qos=1), [NOT_AUTHORIZED, 1])
         self.connected(node, "other", "#")
+
+    def test_the_store_of_a_release_refuses_only_after_its_level_is_raised(self):
+        [node] = self.start_with_tables(1)
+        lose_disk(node)
+        golden = self.new_folder()
+        shutil.unpack_archive(TOP / "tests/data/golden/2cb411c-alone.tar.xz", golden)
+        shutil.move(next(golden.rglob("FORMAT")).parent, node.folder)
+        node.start()
+        self.wait_until_ready(node)
+        client = self.connected(node, "")
+        self.connected(node, "tiny", "t", **KEPT).disconnect()
+        self.wait_for_event(node, "queue_rule_ignored", client="tiny")
+        self.assertEqual([client.publish("t", qos=1) for _ in range(3)], [0, 0, 0])
+        self.assertEqual(run("cluster", "raise-level", "--directory", str(node.folder)).returncode, 0)
+        self.connected(node, "tiny", **KEPT).disconnect()
+        self.assertEqual([client.publish("t", qos=1) for _ in range(2)], [0, QUOTA_EXCEEDED])
 
     def test_no_client_writes_a_letter(self):
         [node] = self.start_with_tables(1)
