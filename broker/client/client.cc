@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "base/check.h"
-#include "broker/client/client_send.h"
 #include "broker/client/connect_packet.h"
+#include "broker/client/incoming.h"
 
 namespace godwit::client {
 namespace {

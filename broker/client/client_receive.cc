@@ -4,6 +4,7 @@
 
 #include "base/check.h"
 #include "broker/client/incoming.h"
+#include "broker/client/salvage.h"
 #include "broker/mqtt/codec/decoder.h"
 
 namespace godwit::client {
@@ -50,10 +51,14 @@ std::size_t Client::receive(ByteView input, Instant now, ClientEvents& events) {
       watcher_(mqtt::Sender::kServer, (*frame)->bytes);
     }
     const auto packet = mqtt::decode_packet(**frame, context);
-    if (!packet) {
-      incoming.refuse(packet.error().reason, packet.error().what);
-    } else {
+    if (packet) {
       std::visit(incoming, *packet);
+    } else if (Bytes kept; const auto message = limits_.tolerates_excess
+                                                    ? salvage(**frame, context, kept)
+                                                    : std::nullopt) {
+      incoming(*message);
+    } else {
+      incoming.refuse(packet.error().reason, packet.error().what);
     }
   }
   return open() ? used : input.size();

@@ -1,14 +1,25 @@
-// Handles one packet from the server. Private to the room.
+// Handles one packet from the server, and appends one to the output. Private to the room.
 #pragma once
 
 #include <optional>
 #include <string_view>
 
 #include "base/check.h"
-#include "broker/client/client_send.h"
+#include "broker/client/client.h"
+#include "broker/mqtt/codec/encoder.h"
 #include "broker/mqtt/codec/packet.h"
 
 namespace godwit::client {
+
+template <class Packet>
+void Client::send(const Packet& packet, Instant now) {
+  const std::size_t before = output_.size();
+  mqtt::encode(packet, version_, output_);
+  show_sent(before);
+  if (auto* online = std::get_if<Online>(&state_)) {
+    online->last_packet = now;
+  }
+}
 
 // Each packet type has an overload. An event handler may end the connection, so the code checks the
 // state after calling a handler.

@@ -35,7 +35,8 @@ struct ClientLimits {
   // Limits the incoming QoS 1 and 2 messages in flight. In 5.0 the limit is announced, and
   // exceeding it ends the connection (0x93).
   std::uint16_t receive_maximum = 256;
-  // The server may exceed that limit. The owner then bounds its memory by not reading.
+  // The server may exceed that limit, and the owner bounds its memory by not reading. An invalid
+  // property of a message is left out, and does not end the connection.
   bool tolerates_excess = false;
   // Limits the outgoing messages in flight, unless the server's limit is lower. At the limit
   // `publish` returns kWindowFull.

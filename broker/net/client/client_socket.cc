@@ -9,8 +9,10 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstddef>
+#include <future>
 #include <memory>
 #include <system_error>
+#include <thread>
 #include <vector>
 
 #include "broker/net/sockets/poll_timeout.h"
@@ -42,6 +44,26 @@ Result<Addresses> resolve(const ServerAddress& server, const std::string& host,
     return refuse(server, failed == EAI_SYSTEM ? connect_error_text(errno) : gai_strerror(failed));
   }
   return Addresses(list);
+}
+
+// The resolver cannot be interrupted, so it runs on a thread that may outlive the caller.
+Result<Addresses> resolve_aside(const ServerAddress& server, const Clock& clock,
+                                const ConnectWait& wait) {
+  constexpr auto kLook = std::chrono::milliseconds(5);
+  std::packaged_task<Result<Addresses>()> lookup(
+      [server] { return resolve(server, server.host, server.port); });
+  auto answer = lookup.get_future();
+  try {
+    std::thread(std::move(lookup)).detach();
+  } catch (const std::system_error& error) {
+    return refuse(server, error.what());
+  }
+  while (answer.wait_for(kLook) != std::future_status::ready) {
+    if (pollfd none{.fd = -1, .events = 0, .revents = 0}; !wait(none, clock.now() + kLook)) {
+      return refuse(server, connect_error_text(ECANCELED));
+    }
+  }
+  return answer.get();
 }
 
 struct Patience {
@@ -122,7 +144,8 @@ std::string address_text(const ServerAddress& server) {
 
 Result<OwnedSocket> connect_to(const ServerAddress& server, const Clock& clock, Instant deadline,
                                const ConnectWait& wait) {
-  const auto addresses = resolve(server, server.host, server.port);
+  const auto addresses =
+      wait ? resolve_aside(server, clock, wait) : resolve(server, server.host, server.port);
   if (!addresses) {
     return fail(addresses.error());
   }

@@ -72,8 +72,11 @@ connector::Fault fault_of(const client::Ending& ending, std::string_view loss) {
   if (loss.empty()) {
     return {"the remote broker has closed the connection"};
   }
+  const auto says = [&](std::string_view word) {
+    return loss.find(word) != std::string_view::npos;
+  };
   return {fmt::format("the connection to the remote broker has failed: {}", loss),
-          loss.find("certificate") != std::string_view::npos};
+          says("certificate") || says("mismatch") || says("unknown ca")};
 }
 
 }  // namespace godwit::bridge

@@ -105,10 +105,6 @@ std::optional<connector::Fault> Subscriptions::answered(mqtt::PacketId id, mqtt:
 }
 
 bool Subscriptions::admits(const mqtt::Publish& message) {
-  // In 3.1.1 RETAIN marks the old messages that come again with each SUBSCRIBE (MQTT-3.3.1-9).
-  if (message.retain && !is_v5_) {
-    return false;
-  }
   note_old_filters(message);
   const bool is_wanted = std::ranges::any_of(filters_, [&](std::string_view filter) {
     constexpr std::string_view kQueue = "$queue/";  // Some brokers share such a filter.
