@@ -48,9 +48,9 @@ class Kills:
 
     def _kill_owner(self, send, messages, passed):
         """The owner is the leader of its session's shard, so a second call kills the next leader."""
-        owner = self._godwit.wait_until_up(self._name)
+        self._godwit.wait_until_up(self._name)
         sending = self._send_until_under_way(send, messages, passed)
-        self._godwit.kill(owner)
+        self._godwit.kill(self._godwit.wait_until_up(self._name))  # A node that has returned takes shards back.
         killed_at = time.monotonic()
         self._godwit.wait_until_up(self._name)
         print(f"{self.id()}: a new owner works after {time.monotonic() - killed_at:.1f} s", file=sys.stderr)
