@@ -41,14 +41,14 @@ SHAPES: dict[str, Schema] = {
 # without each value or group that a released chart lacks.
 LATER_VALUES = {"edge", "rolloutGuard", "service.loadBalancerIP", "admin.jobTokenSecret", "cluster.threeCopies",
                 "cluster.zoneLabel", "autoThreads", "listeners.coap", "listeners.coaps", "listeners.amqp",
-                "listeners.amqps", "listeners.mqtts.pskSecretName", "service.coap"}
+                "listeners.amqps", "listeners.mqtts.pskSecretName", "service.coap", "connectors"}
 VALUE_TYPES: dict[type, Schema] = {
     bool: {"type": "boolean"}, int: INTEGER, str: STRING, dict: {"type": "object"},
     list: {"type": "array", "items": {"type": "object"}},
 }
 OPTION_TYPES: dict[str, Schema] = {
     "boolean": {"type": "boolean"}, "integer": INTEGER, "seconds": INTEGER,
-    "bytes": {"type": ["integer", "string"]},
+    "bytes": {"type": ["integer", "string"]}, "list": {"type": "array", "items": STRING},
 }
 
 
@@ -98,10 +98,11 @@ def options_schema() -> Schema:
             section["properties"][row[1]] = OPTION_TYPES.get(row[2], STRING)
     for name in ("io_threads", "shard_threads"):
         top["properties"][name] = {"type": ["integer", "string"], "pattern": "^auto$"}
-    # The chart has one listener of each kind, so only these two sections may repeat.
+    # The chart has one listener of each kind, so only these sections may repeat.
     tls = group_at(top, ["tls"])["properties"]
     tls["certificate"] = {"type": "array", "items": tls["certificate"]}
-    top["properties"]["queue"] = {"type": "array", "items": top["properties"]["queue"]}
+    for name in ("queue", "connector"):
+        top["properties"][name] = {"type": "array", "items": top["properties"][name]}
     return top
 
 

@@ -41,6 +41,11 @@ image:
 # @schema options
 config: {}
 
+connectors:
+  # A Secret with the passwords, tokens and certificates of `config.connector`. Each of its keys is a
+  # file in `/connectors` of the storage nodes.
+  existingSecret: ""
+
 auth:
   # The user for whom the chart generates a password.
   # @schema {pattern: "^[A-Za-z0-9][A-Za-z0-9._@-]*$"}

@@ -6,6 +6,7 @@ image: {registry: "registry.example:5000", tag: "1.10", pullSecrets: ["no"]}
 auth: {existingSecret: "123", rules: "# A comment: with a colon\n"}
 admin: {existingSecret: "true", jobTokenSecret: "12"}
 cluster: {existingSecret: "null", threeCopies: true, zoneLabel: topology.kubernetes.io/zone}
+connectors: {existingSecret: "7"}
 edge:
   enabled: true
   nodeSelector: {public: "true"}

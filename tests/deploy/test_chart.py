@@ -125,7 +125,7 @@ class Rendering(unittest.TestCase):
 
     def test_the_values_of_the_first_chart_are_enough(self):
         """`--reuse-values` has no others."""
-        manifest = helm.render("{edge: null, rolloutGuard: null, updateStrategy: null, statefulSetAnnotations: null,"
+        manifest = helm.render("{edge: null, connectors: null, rolloutGuard: null, updateStrategy: null, statefulSetAnnotations: null,"
                                " cluster: {threeCopies: null, zoneLabel: null}, admin: {jobTokenSecret: null},"
                                " listeners: {coap: null, coaps: null, amqp: null, amqps: null, mqtts: {pskSecretName: null}},"
                                " service: {type: LoadBalancer, coap: null, loadBalancerIP: null, externalIPs: null}}")
@@ -257,6 +257,17 @@ class HttpDoor(unittest.TestCase):
                    for port in manifest.find("Service", "godwit")["spec"]["ports"]}
         self.assertEqual(offered, {"mqtt": (1883, None), "http-door": (8080, 30080), "https-door": (8443, None)})
         self.assertIn("/tls", below(manifest.set, "mountPath"))
+
+
+class Connectors(unittest.TestCase):
+    def test_the_example_reaches_the_file_and_only_storage_nodes_get_the_secret(self):
+        values = re.search(r"## Connectors\n.*?```yaml\n(.*?)```", (chart.CHART / "README.md").read_text(), re.DOTALL)[1]
+        manifest = helm.render(values + "edge: {enabled: true}")
+        self.assertEqual(tomllib.loads(manifest.files("config", {})["godwit.toml"]), yaml.safe_load(values)["config"])
+        self.assertIn("/connectors", below(manifest.set, "mountPath"))
+        self.assertIn("targets", below(manifest.set, "secretName"))
+        self.assertNotIn("targets", below(manifest.find("Deployment"), "secretName"))
+        self.assertEqual(manifest.find("NetworkPolicy")["spec"]["policyTypes"], ["Ingress"])
 
 
 class CoapAndAmqp(unittest.TestCase):

@@ -4,6 +4,7 @@
 {{- if not (or .Values.metrics.serviceMonitor.enabled .Values.metrics.podMonitor.enabled) }}
   {{- $annotations = merge $annotations (dict "prometheus.io/scrape" "true" "prometheus.io/port" "9883") }}
 {{- end }}
+{{- $connectorSecret := and (not .isEdge) (.Values.connectors).existingSecret }}
 {{- $mountedSecrets := omit (include "godwit.secrets" . | fromYaml) "cluster" -}}
 metadata:
   labels: {{- include "godwit.labels" (dict "root" . "labels" .Values.podLabels) | nindent 4 }}
@@ -52,6 +53,9 @@ spec:
         {{- range $volume, $_ := $mountedSecrets }}
         - {name: {{ $volume }}, mountPath: /{{ $volume }}, readOnly: true}
         {{- end }}
+        {{- if $connectorSecret }}
+        - {name: connectors, mountPath: /connectors, readOnly: true}
+        {{- end }}
         {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 8 }}{{ end }}
     {{- with .Values.extraContainers }}{{ toYaml . | nindent 4 }}{{ end }}
   volumes:
@@ -68,6 +72,10 @@ spec:
           {{- range $secret.keys }}
           - {key: {{ . }}, path: {{ . }}}
           {{- end }}
+    {{- end }}
+    {{- with $connectorSecret }}
+    - name: connectors
+      secret: {secretName: {{ quote . }}, defaultMode: 0440}
     {{- end }}
     {{- with .Values.extraVolumes }}{{ toYaml . | nindent 4 }}{{ end }}
 {{- end -}}
