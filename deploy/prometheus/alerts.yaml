@@ -227,7 +227,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} refuses {{ $value | humanize }} publishes a second that the rules allow"
-          action: "A disk, the memory budget or the store of retained messages is full. `godwit ctl explain` says which."
+          action: "A disk, a queue that refuses, the memory budget or the store of retained messages is full. `godwit ctl explain` says which."
       - alert: GodwitAcknowledgementsSlow
         expr: histogram_quantile(0.99, rate(godwit_message_stage_seconds_bucket{stage="acknowledged"}[5m])) > 1
         for: 10m
@@ -255,3 +255,67 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot publish to a shard that was recovered with a loss"
           action: "Restart this node."
+      - alert: GodwitConnectorDown
+        # A connector that only carries messages in has its backlog at the target.
+        expr: godwit_connector_up == 0 unless godwit_connector_paused + godwit_connector_undefined + godwit_connector_waiting_messages > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The connector {{ $labels.connector }} does not reach its target"
+          action: "`godwit ctl connectors show NAME` has the last error."
+      - alert: GodwitConnectorBacklog
+        # A target that hangs may count as up, so the age counts too.
+        expr: |
+          godwit_connector_waiting_messages > 0
+          and (godwit_connector_up == 0 or godwit_connector_oldest_age_seconds > 300)
+          unless godwit_connector_paused + godwit_connector_undefined > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} messages wait for the connector {{ $labels.connector }}, whose target is down or slow"
+          action: "`godwit ctl connectors show NAME` has the last error. Mend the target before the queue is full, or raise the queue's limits."
+      - alert: GodwitConnectorHasNoOwner
+        expr: |
+          max by (job, namespace, cluster, fingerprint, connector) (
+            godwit_connector_owned * ignoring (connector, fingerprint) group_left (fingerprint) godwit_cluster_nodes
+          ) == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "No node runs the connector {{ $labels.connector }}"
+          action: "The leader of its shard runs it. Give every shard a leader, and every storage node the same connectors."
+      - alert: GodwitConnectorUndefined
+        expr: godwit_connector_undefined == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The connector {{ $labels.connector }} has a queue that fills, but no definition at {{ $labels.instance }}"
+          action: "Define it again, or discard its queue with `godwit ctl connectors remove NAME`."
+      - alert: GodwitConnectorMissesMessages
+        # The figure lasts as long as the queue and moves with the owner, so only a rise rings, for an hour.
+        expr: |
+          max by (job, namespace, cluster, connector) (godwit_connector_missing_messages) > 0
+          unless (
+              max by (job, namespace, cluster, connector) (godwit_connector_missing_messages)
+            <=
+              max by (job, namespace, cluster, connector) (max_over_time(godwit_connector_missing_messages[10m] offset 1h))
+          )
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} messages of the connector {{ $labels.connector }} are neither delivered, waiting nor dead letters"
+          action: "They are lost. godwit_messages_dropped_total has the reason. With when_full = \"refuse\", a full queue drops nothing."
+      - alert: GodwitDeadLettersWait
+        expr: godwit_dead_letters_waiting > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} dead letters wait"
+          action: "`godwit ctl dead list` has the reasons. Mend the cause and use `dead retry`, or discard them with `dead clear`."
+      - alert: GodwitQueueRefuses
+        expr: rate(godwit_publishes_queue_full_total[5m]) > 0
+        for: 6m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} refuses publishes because a queue is full, so no subscriber gets them"
+          action: "`godwit ctl queues` finds the queue. Bring its client or target back, or raise its limits."

@@ -269,6 +269,42 @@ class Causes(WatchedCluster):
         self.expect_warning("godwit-cluster: Signs of lost data")
         self.expect_alert("GodwitLaneLost", witness)
 
+    def test_a_connector_that_loses_its_target_its_owner_and_its_definition(self):
+        commands = [node.command for node in self.nodes]
+        hook = self.use_webhook(queue_messages_max=5, in_flight_max=1)
+        self.start_well()
+        hook.answer = 400
+        self.expect_alert("GodwitDeadLettersWait", meanwhile=self.feed_webhook)
+        hook.kill()
+        self.expect_alert("GodwitConnectorBacklog", meanwhile=self.feed_webhook)
+        self.expect_alert("GodwitQueueRefuses", self.nodes[0], meanwhile=self.feed_webhook)
+        for node in self.nodes[1:]:
+            node.kill()
+        self.expect_alert("GodwitConnectorHasNoOwner")
+        self.nodes[0].kill()
+        for node, command in zip(self.nodes, commands):
+            node.command = command
+        self.start(*self.nodes)
+        self.expect_alert("GodwitConnectorUndefined")
+
+    def test_a_connector_that_loses_its_token_and_drops_dead_letters(self):
+        """A dropped dead letter makes no further one, so it is missing."""
+        token = self.folder / "token"
+        token.write_text("right")
+        self.use_webhook(out="hook,$dead/#", queue_messages_max=2, in_flight_max=1, when_full="drop_oldest", token_file=token)
+        self.start_well()
+        token.unlink()
+        for node in self.nodes:
+            self.restart(node)
+        self.wait_until_whole(*self.nodes)
+        self.expect_alert("GodwitConnectorDown")
+        self.expect_alert("GodwitConnectorMissesMessages", meanwhile=self.feed_webhook)
+
+    def feed_webhook(self):
+        with RawClient(self.nodes[0].ports.mqtt) as client:
+            if client.connect().reason == 0:
+                client.publish("hook", b"x", qos=1)
+
     def test_an_edge_node_rings_nothing_and_hides_no_dead_node(self):
         self.start_well()
         self.start_edge()

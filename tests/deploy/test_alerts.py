@@ -47,7 +47,8 @@ def in_bursts(begin, end, a_burst):
 class Fleet:
     """Holds the nodes that one Prometheus scrapes."""
 
-    def __init__(self, scrape_seconds=15):
+    def __init__(self, scrape_seconds=15, minutes=MINUTES):
+        self.minutes = minutes
         self.scrape_seconds = scrape_seconds
         self.nodes = {}
         self._jobs = {}
@@ -89,9 +90,9 @@ class Fleet:
         self._gone_at.update(dict.fromkeys(instances, minute))
 
     def series(self):
-        minutes = [second / 60 for second in range(0, 60 * MINUTES, self.scrape_seconds)]
+        minutes = [second / 60 for second in range(0, 60 * self.minutes, self.scrape_seconds)]
         for instance, metrics in self.nodes.items():
-            alive = [one for one in minutes if one < self._gone_at.get(instance, MINUTES)]
+            alive = [one for one in minutes if one < self._gone_at.get(instance, self.minutes)]
             for metric, value in metrics.items():
                 name, *labels = metric.split()
                 labels += [f"job={self._jobs[instance]}", f"instance={instance}"]
@@ -266,6 +267,38 @@ class Alerts(unittest.TestCase):
             "godwit_process_start_time_seconds": lambda minute: (minute >= 5) + (minute >= 10),
         }
         self.expect(fleet, {20: [], 29: []})
+
+    def test_a_connector_rings_sooner_with_a_backlog_and_not_while_it_is_paused(self):
+        fleet = Fleet().add("a").add("b")
+        well = {"up": 1, "paused": 0, "undefined": 0, "waiting_messages": 9, "oldest_age_seconds": 1}
+        down = during(1, 20, 0, otherwise=1)
+        for node, figures in {"a1": {"up": down}, "a2": {"up": down, "waiting_messages": 0},
+                              "a3": {"oldest_age_seconds": during(1, 20, 400)}, "b1": {"up": 0, "paused": 1},
+                              "b2": {"up": down, "undefined": during(1, 20, 1)}, "b3": {}}.items():
+            fleet.nodes[node] |= {f"godwit_connector_{name} connector={node}": value for name, value in (well | figures).items()}
+        soon = [f"Connector{name} job=godwit instance={node}" for name, node in (("Backlog", "a1"), ("Backlog", "a3"), ("Undefined", "b2"))]
+        self.expect(fleet, {5.5: [], 7: soon, 17: [*soon, "ConnectorDown job=godwit instance=a2"], 21: []})
+
+    def test_the_owner_of_a_connector_in_another_cluster_does_not_count(self):
+        fleet = Fleet().add("a").add("b")
+        owned = "godwit_connector_owned connector=far"
+        fleet.set_all("", owned, 0)
+        for node, (begin, end) in {"a1": (0, 2), "a2": (3, 6), "a3": (10, MINUTES), "b1": (0, MINUTES)}.items():
+            fleet.nodes[node][owned] = during(begin, end, 1)
+        self.expect(fleet, {2.5: [], 7: [], 9: ["ConnectorHasNoOwner job=godwit fingerprint=a"], 11: []})
+
+    def test_missing_messages_ring_for_an_hour_and_not_again_at_the_next_owner(self):
+        fleet = Fleet(scrape_seconds=60, minutes=80).add("a")
+        fleet.nodes["a1"]["godwit_connector_missing_messages connector=far"] = during(2, 65, 5)
+        fleet.nodes["a2"]["godwit_connector_missing_messages connector=far"] = lambda minute: 5 * (minute >= 65) + (minute >= 70)
+        rings = ["ConnectorMissesMessages job=godwit"]
+        self.expect(fleet, {1: [], 4: rings, 61: rings, 63: [], 69: [], 72: rings})
+
+    def test_dead_letters_and_a_queue_that_goes_on_refusing(self):
+        fleet = Fleet().add("a")
+        fleet.nodes["a1"] |= {"godwit_dead_letters_waiting": during(1, 20, 3), "godwit_publishes_queue_full_total": in_bursts(1, 2, 50)}
+        fleet.nodes["a2"]["godwit_publishes_queue_full_total"] = in_bursts(1, 10, 1)
+        self.expect(fleet, {5: [], 8: ["QueueRefuses job=godwit instance=a2"], 17: ["DeadLettersWait job=godwit instance=a1"], 21: []})
 
     def test_the_third_restart_rings(self):
         fleet = Fleet().add("a")

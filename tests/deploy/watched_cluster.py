@@ -9,6 +9,7 @@ import tempfile
 import time
 import unittest
 
+from connectors.targets.webhook import Webhook
 from kit.broker import DEADLINE_SECONDS, environment, program
 from kit.certificates import CLIENT, SERVER, Authority
 from kit.members import NODES, SMALL, LocalCluster, MembersTest, Ports, log_of, with_settings
@@ -104,6 +105,15 @@ class WatchedCluster(MembersTest):
         for node in self.nodes:
             self.configure(node, settings)
         return authority
+
+    def use_webhook(self, **options):
+        """Gives each node a connector for the topic `hook`, and returns its target."""
+        hook = Webhook().start()
+        self.addCleanup(hook.kill)
+        options = {"name": "hook", "kind": "webhook", "url": hook.url, "out": "hook", "pause_seconds_max": 1} | options
+        for node in self.nodes:
+            self.configure(node, {f"connector.{key}": value for key, value in options.items()})
+        return hook
 
     def start_under_load(self):
         """Returns when Prometheus sees three ready nodes, and messages that go through the disks."""

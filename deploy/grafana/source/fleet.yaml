@@ -174,6 +174,36 @@ rows:
       lines:
         "{{instance}}": godwit_retained_messages
 
+  Connectors:
+    - title: Carried by connectors
+      help: Messages that a target has acknowledged, and messages that came from one.
+      unit: rate
+      empty: No connectors
+      lines:
+        "{{connector}}, out": sum by (connector) (rate(godwit_connector_delivered_total[$__rate_interval]))
+        "{{connector}}, in": sum by (connector) (rate(godwit_connector_received_total[$__rate_interval]))
+    - title: Backlogs and dead letters
+      help: A backlog grows while its target is down or slow. `godwit ctl dead list` shows the dead letters.
+      empty: No connectors
+      lines:
+        "{{connector}}": sum by (connector) (godwit_connector_waiting_messages)
+        dead letters: sum(godwit_dead_letters_waiting)
+    - title: Age of the oldest message
+      help: This is how far each target is behind.
+      unit: s
+      empty: No connectors
+      lines:
+        "{{connector}}": max by (connector) (godwit_connector_oldest_age_seconds)
+    - title: Troubles of connectors
+      help: "`godwit ctl connectors show NAME` has the last error. Messages of QoS 0 are not queued, so publish at QoS 1 what must arrive."
+      unit: rate
+      sparse: true
+      lines:
+        "{{connector}}, failed attempts": sum by (connector) (rate(godwit_connector_failures_total[$__rate_interval]))
+        "{{connector}}, rejected": sum by (connector) (rate(godwit_connector_rejected_total[$__rate_interval]))
+        "{{connector}}, QoS 0 dropped": sum by (connector) (rate(godwit_connector_qos0_dropped_total[$__rate_interval]))
+        refused for a full queue: sum(rate(godwit_publishes_queue_full_total[$__rate_interval]))
+
   Alerts:
     - title: Alerts that fire
       help: The annotation `action` of each alert says what to do, and so does docs/operations/monitoring.md.

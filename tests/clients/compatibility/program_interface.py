@@ -17,6 +17,7 @@ from kit.broker import DEADLINE_SECONDS, run, wait_until
 from kit.broker_cluster import BrokerCluster
 from kit.members import lose_disk
 from kit.raw_client import RawClient
+from kit.reserved_ports import reserve_ports
 
 ADD = "./dev python tests/clients/compatibility/program_interface.py --add"
 
@@ -150,7 +151,7 @@ def keys(value, path=""):
 
 
 # The values of these labels are not promised.
-OPEN_LABELS = ("build", "fingerprint", "revision", "thread", "version")
+OPEN_LABELS = ("build", "connector", "fingerprint", "revision", "thread", "version")
 
 
 def metrics(page):
@@ -260,6 +261,16 @@ def page_of_a_wait(cluster):
 CONFIG = "sys_interval_seconds = 1\n[storage]\nballast_bytes = 4096\nshards = 4\n[mqtt]\nclient_events = true\n"
 # The metrics of these gateways need a listener.
 CONFIG += '[listener.coap]\nbind = "127.0.0.1:0"\n[listener.amqp]\nbind = "127.0.0.1:0"\n'
+CONFIG += '[[connector]]\nname = "far"\nurl = "mqtt://127.0.0.1:{port}"\nout = ["far"]\n'
+
+
+def metrics_of_all(cluster):
+    """Only one node has the figures of a connector, and only one those of the dead letters."""
+    def complete():
+        found = {line for node in cluster.nodes for line in metrics(node.page("metrics"))}
+        return {"godwit_connector_up gauge", "godwit_dead_letters_waiting gauge"} <= found and found
+
+    return wait_until(complete, "the metrics of a connector")
 
 
 def ask():
@@ -267,7 +278,7 @@ def ask():
     commands, codes = commands_and_codes()
     option_lines, defaults = options()
     variable_names, json_names = variables(defaults)
-    cluster = BrokerCluster(CONFIG).start()
+    cluster = BrokerCluster(CONFIG.format(port=reserve_ports(1)[0])).start()
     try:
         node = cluster.nodes[0]
         wait_until(node.is_whole, "the node's replicas on its page")
@@ -279,7 +290,7 @@ def ask():
             "files": {path.name for path in node.folder.iterdir()},
             "http": routes,
             "json": json_names | more_names | event_names | printed_messages(cluster.ports["tcp"][0]),
-            "metrics": set(metrics(node.page("metrics"))),
+            "metrics": metrics_of_all(cluster),
             "options": option_lines,
             "sys_topics": sys_topics(cluster.ports["tcp"][0]) | event_topics,
             "variables": variable_names,
