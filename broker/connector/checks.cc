@@ -284,10 +284,9 @@ Flaws flaws_of(const Definition& definition, std::span<const Definition> earlier
   } else if (std::ranges::count(earlier, definition.name, &Definition::name) > 0) {
     flaws.push_back({"name", fmt::format("another connector is called `{}`", definition.name)});
   }
-  if (!definition.client_id.empty() && std::ranges::any_of(earlier, [&](const Definition& other) {
-        return other.client_id == definition.client_id && other.url == definition.url;
-      })) {
-    flaws.push_back({"client_id", "is also that of another connector with this url"});
+  if (std::ranges::any_of(
+          earlier, [&](const Definition& other) { return share_a_session(definition, other); })) {
+    flaws.push_back({"client_id", "is also that of another connector at this host and port"});
   }
   check_kind(definition, flaws);
   if (definition.kind != Kind::kKafka) {
@@ -300,6 +299,12 @@ Flaws flaws_of(const Definition& definition, std::span<const Definition> earlier
   check_topics(definition, flaws);
   check_own_options(definition, flaws);
   return flaws;
+}
+
+bool share_a_session(const Definition& one, const Definition& other) {
+  return !one.client_id.empty() && one.client_id == other.client_id &&
+         std::ranges::equal(endpoints_of(one), endpoints_of(other), {}, &Endpoint::text,
+                            &Endpoint::text);
 }
 
 bool overlaps(const Definition& definition) {

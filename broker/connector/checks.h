@@ -21,6 +21,8 @@ struct Flaw {
 // `earlier` holds the connectors from which this one must differ. No text quotes the URL.
 [[nodiscard]] std::vector<Flaw> flaws_of(const Definition& definition,
                                          std::span<const Definition> earlier = {});
+// Says whether two bridges use one client id at one host and port.
+[[nodiscard]] bool share_a_session(const Definition& one, const Definition& other);
 // Says whether a message that a bridge sends out can match one of its filters of `in`.
 [[nodiscard]] bool overlaps(const Definition& definition);
 

@@ -143,6 +143,13 @@ TEST_F(ConnectorOptions, a_mistake_has_its_line_and_no_password) {
   }
 }
 
+TEST_F(ConnectorOptions, two_bridges_may_not_share_a_remote_session) {
+  const std::string table = "[[connector]]\nout = ['a']\nclient_id = 'id'\n";
+  const std::string both = table + "name = 'a'\nurl = 'mqtt://far'\n" + table + "name = 'b'\n";
+  EXPECT_THAT(said(load(both + "url = 'mqtt://FAR:1883'")), HasSubstr(":8: connector.1.client_id"));
+  EXPECT_EQ(said(load(both + "url = 'mqtt://far:1884'")), "");
+}
+
 TEST_F(ConnectorOptions, an_unreadable_file_is_found) {
   const LoadedConfig loaded = load(kThreeConnectors).value();
   EXPECT_THAT(check_connector_files(loaded.config, loaded.origins).at(0).text,
