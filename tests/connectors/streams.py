@@ -38,6 +38,10 @@ class StreamTest(ConnectorTest):
         self.godwit.wait_for_error(NAME, text)
         self.godwit.wait(lambda: "blocked" in self.ctl("connectors", "show", NAME), f"a block by {text}")
 
+    def wait_for_two_more_faults(self):
+        enough = len(self.godwit.events("connector_failed")) + 2
+        self.godwit.wait(lambda: len(self.godwit.events("connector_failed")) >= enough, "two more attempts")
+
     def expect(self, numbers, rejected=0):
         """Waits until just these have arrived, and the queue is empty."""
         self.godwit.wait(lambda: {number_of(payload) for _, payload in self.target.arrived()} == set(numbers), "the messages")
@@ -130,7 +134,7 @@ class BothKinds:
         collector = self.collect(self.godwit, "#")
         self.target.send([("telemetry/a", b"x" * 10_000_000)])
         self.godwit.wait_for_figure(NAME, "received_total", 1)
-        self.target.send([("telemetry/a", b"next")])
+        self.target.send([("telemetry/b", b"next")])  # Kafka's mock keeps nothing more in the first partition.
         self.assertEqual(collector.wait_for(1)[0].payload, b"next")
         self.assertIn("invalid_size", self.ctl("dead", "list"))
 

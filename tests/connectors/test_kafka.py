@@ -178,6 +178,24 @@ class Faults(MockTest):
         self.godwit.stop()
         self.assertTrue(self.godwit.events("connector_stopped", connector=NAME))
 
+    def test_what_came_before_a_fault_is_committed(self):
+        self.target = self.cluster.topic(partitions=1)
+        self.target.send(numbered([0]))
+        self.target.send(numbered([1]))  # The mock answers a fetch with one batch.
+        self.cluster.fail_next(kafka.FETCH, 0, *[kafka.TOPIC_DENIED] * 1000)
+        # The commit is still being repeated when the fault comes.
+        self.cluster.fail_next(kafka.OFFSET_COMMIT, *[kafka.COMMIT_TOO_LARGE] * 3)
+        self.start(self.receiving(port=self.proxy.port))
+        self.godwit.wait(lambda: self.proxy.answered[kafka.OFFSET_COMMIT] > 3, "a commit")
+        self.godwit.wait_for_error(NAME, "cannot read")
+        self.assertEqual(self.godwit.figure(NAME, "received_total"), 1)
+
+    def test_two_clusters_do_not_share_their_offsets(self):
+        self.target.send(numbered([0]))
+        self.start(self.receiving(port=self.proxy.port))
+        self.godwit.wait(lambda: self.proxy.answered[kafka.OFFSET_COMMIT], "a commit")
+        self.start_godwit(self.receiving()).wait_for_figure(NAME, "received_total", 1)
+
     def test_refused_reads_and_commits_are_faults(self):
         self.cluster.fail_next(kafka.OFFSET_FETCH, kafka.GROUP_DENIED)
         self.cluster.fail_next(kafka.FETCH, kafka.TOPIC_DENIED)

@@ -131,6 +131,19 @@ class Faults(RabbitMqTest):
         self.expect(range(40))
         self.assertEqual(len(self.target.arrived()), 40)
 
+    def test_a_fault_on_the_way_out_repeats_no_incoming_message(self):
+        self.start(self.config(out=["unbound"]))
+        self.client(self.godwit.port).publish("unbound")
+        self.godwit.wait_for_error(NAME, "no binding")
+        self.assertEqual(self.godwit.figure(NAME, "failures_total"), 0, "QoS 0 has made a fault")
+        collector = self.collect(self.godwit, "telemetry/#")
+        self.godwit.publish([("unbound", b"")])
+        self.target.send(numbered(range(50)))
+        self.godwit.reload(self.receiving(out=["unbound"]))
+        collector.wait_for(50)
+        self.wait_for_two_more_faults()
+        self.assertEqual([number_of(one.payload) for one in collector.messages], list(range(50)))
+
     def test_a_full_queue_keeps_the_backlog(self):
         self.target.delete()
         self.target = self.queue("small", "telemetry.#", {"x-max-length": 5, "x-overflow": "reject-publish"})

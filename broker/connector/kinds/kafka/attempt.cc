@@ -10,8 +10,23 @@ namespace {
 
 // Commits, lookups and time limits are due no more exactly than this.
 constexpr Duration kTurnPauseMax = std::chrono::milliseconds(200);
+constexpr Duration kLeavingMax = std::chrono::seconds(3);
 
-// A client that was not opened takes no part.
+// Finishes what is under way after a fault, since each further attempt would repeat it. Returns
+// false if the attempt must end at once.
+template <class Direction>
+bool wind_down(Direction& direction, const Client& client, connector::Port& port) {
+  direction.leave();
+  const Instant end = port.now() + kLeavingMax;
+  while (!direction.is_settled() && direction.turn() && port.now() < end) {
+    pollfd bell = client.awaited();
+    if (!port.wait(port.now() + kTurnPauseMax, {&bell, 1})) {
+      return false;
+    }
+  }
+  return true;
+}
+
 Outcome carry(Client& out, Client& in, const connector::Field& key, connector::Port& port) {
   Producer producer(out, key, port);
   Consumer consumer(in, port);
@@ -19,12 +34,16 @@ Outcome carry(Client& out, Client& in, const connector::Field& key, connector::P
   const bool consumes = in.handle() != nullptr;
   bool is_ready = false;
   while (true) {
-    auto outcome = produces ? producer.turn() : Outcome();
-    if (outcome && consumes) {
-      outcome = consumer.turn();
+    if (auto sent = producer.turn(); !sent) {
+      out.cut();
+      wind_down(consumer, in, port);
+      return sent;
     }
-    if (!outcome) {
-      return outcome;
+    if (auto taken = consumer.turn(); !taken) {
+      if (wind_down(producer, out, port)) {
+        wind_down(consumer, in, port);
+      }
+      return taken;
     }
     if (!is_ready && out.is_ready() == produces && in.is_ready() == consumes) {
       is_ready = true;
@@ -55,7 +74,8 @@ Outcome attempt(const connector::Definition& definition, connector::Port& port) 
     outcome = out.open(RD_KAFKA_PRODUCER, producer_settings(*settings), {definition.topic});
   }
   if (outcome && !definition.in.empty()) {
-    outcome = in.open(RD_KAFKA_CONSUMER, consumer_settings(*settings, definition), definition.in);
+    outcome = in.open(RD_KAFKA_CONSUMER,
+                      consumer_settings(*settings, definition, port.cluster_name()), definition.in);
   }
   if (outcome) {
     outcome = carry(out, in, *key, port);

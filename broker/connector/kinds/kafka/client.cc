@@ -117,6 +117,9 @@ Outcome Client::open(rd_kafka_type_t type, const Settings& settings,
 }
 
 Outcome Client::turn(const std::function<Outcome(rd_kafka_event_t*)>& on_report) {
+  if (handle_ == nullptr) {
+    return {};
+  }
   eventfd_t rings = 0;
   eventfd_read(bell_, &rings);
   for (int count = 0; count < kEventsPerTurnMax; ++count) {

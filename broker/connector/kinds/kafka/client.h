@@ -36,7 +36,8 @@ class Client {
   // Nothing is sent after this.
   void cut() { sockets_.cut(); }
 
-  // Serves the events, and gives those about deliveries and commits to `on_report`.
+  // Serves the events, and gives those about deliveries and commits to `on_report`. Without `open`
+  // it does nothing, and the client never gets ready.
   Outcome turn(const std::function<Outcome(rd_kafka_event_t*)>& on_report);
   [[nodiscard]] pollfd awaited() const { return {.fd = bell_, .events = POLLIN, .revents = 0}; }
   // Notes a sign of life.

@@ -43,7 +43,7 @@ Outcome Consumer::turn() {
 }
 
 bool Consumer::has_room() const {
-  return !assigned_.empty() && taken_.size() < kTakenMax && port_.has_room();
+  return !is_leaving_ && !assigned_.empty() && taken_.size() < kTakenMax && port_.has_room();
 }
 
 bool Consumer::has_more() const {
@@ -134,6 +134,7 @@ Outcome Consumer::on_commit(rd_kafka_event_t* event) {
     return {};
   }
   const rd_kafka_resp_err_t error = commit_error(event);
+  Offsets sent = std::exchange(committing_, {});
   if (error == RD_KAFKA_RESP_ERR_UNKNOWN_MEMBER_ID ||
       error == RD_KAFKA_RESP_ERR_ILLEGAL_GENERATION) {
     return fail(
@@ -144,9 +145,8 @@ Outcome Consumer::on_commit(rd_kafka_event_t* event) {
   } else if (Fault fault = fault_of("cannot commit offsets", error); fault.is_lasting) {
     return fail(std::move(fault));
   } else {
-    safe_.merge(committing_);  // The newer offsets stay.
+    safe_.merge(sent);  // The newer offsets stay.
   }
-  committing_.clear();
   return {};
 }
 

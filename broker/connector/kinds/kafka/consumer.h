@@ -21,6 +21,11 @@ class Consumer {
   Outcome turn();
   // Says whether a turn would take records now.
   [[nodiscard]] bool has_more() const;
+  // Takes nothing more.
+  void leave() { is_leaving_ = true; }
+  [[nodiscard]] bool is_settled() const {
+    return taken_.empty() && safe_.empty() && committing_.empty();
+  }
 
  private:
   using Partition = std::pair<std::string, std::int32_t>;
@@ -48,6 +53,7 @@ class Consumer {
   Offsets committing_;
   Instant commit_due_;
   Instant owed_since_ = kNever;
+  bool is_leaving_ = false;
   bool has_warned_of_own_ = false;
   bool has_warned_of_headers_ = false;
 };

@@ -19,15 +19,19 @@ bool is_about_a_record(rd_kafka_resp_err_t error) {
 const char* never_null(std::string_view text) { return text.empty() ? "" : text.data(); }
 
 Outcome cannot_write(const Client& client, rd_kafka_resp_err_t error) {
-  return fail(
-      fault_of(fmt::format("cannot write to the topic '{}'", client.topics().front().name), error));
+  Fault fault =
+      fault_of(fmt::format("cannot write to the topic '{}'", client.topics().front().name), error);
+  if (error == RD_KAFKA_RESP_ERR_INVALID_TIMESTAMP) {
+    fault.text += "; for an old backlog, set the topic's message.timestamp.type to LogAppendTime";
+  }
+  return fail(std::move(fault));
 }
 
 }  // namespace
 
 Outcome Producer::turn() {
   auto outcome = client_.turn([this](rd_kafka_event_t* event) { return on_reports(event); });
-  if (outcome && client_.is_ready()) {
+  if (outcome && client_.is_ready() && !is_leaving_) {
     outcome = send();
   }
   return outcome ? client_.check_owed("a record", owed_since_) : outcome;

@@ -17,6 +17,9 @@ class Producer {
       : client_(client), key_(std::move(key)), port_(port) {}
 
   Outcome turn();
+  // Sends nothing more.
+  void leave() { is_leaving_ = true; }
+  [[nodiscard]] bool is_settled() const { return under_way_ == 0; }
 
  private:
   Outcome on_reports(rd_kafka_event_t* event);
@@ -32,6 +35,7 @@ class Producer {
   // that is refused alone is rejected.
   std::deque<const connector::Outgoing*> suspects_;
   bool is_suspect_under_way_ = false;
+  bool is_leaving_ = false;
   std::size_t under_way_ = 0;
   Instant owed_since_ = kNever;
 };

@@ -82,9 +82,12 @@ Settings producer_settings(Settings common) {
   return common;
 }
 
-Settings consumer_settings(Settings common, const connector::Definition& definition) {
+Settings consumer_settings(Settings common, const connector::Definition& definition,
+                           std::string_view cluster) {
+  // Two clusters with one group would go on from each other's offsets, and miss records.
+  const std::string own_group = "godwit-" + definition.name + "-" + std::string(cluster);
   common.insert({
-      {"group.id", definition.group.empty() ? "godwit-" + definition.name : definition.group},
+      {"group.id", definition.group.empty() ? own_group : definition.group},
       {"enable.auto.commit", "false"},
       {"enable.auto.offset.store", "false"},
       {"auto.offset.reset", "earliest"},

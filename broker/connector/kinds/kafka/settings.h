@@ -14,6 +14,7 @@ using Settings = std::map<std::string, std::string>;
 Result<Settings, connector::Fault> common_settings(const connector::Definition& definition,
                                                    connector::Port& port);
 [[nodiscard]] Settings producer_settings(Settings common);
-[[nodiscard]] Settings consumer_settings(Settings common, const connector::Definition& definition);
+[[nodiscard]] Settings consumer_settings(Settings common, const connector::Definition& definition,
+                                         std::string_view cluster);
 
 }  // namespace godwit::kafka

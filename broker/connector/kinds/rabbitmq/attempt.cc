@@ -20,6 +20,7 @@ using connector::Port;
 using Directions = std::vector<std::unique_ptr<Direction>>;
 
 constexpr std::size_t kLoginBytesMax = std::size_t{64} << 10U;
+constexpr Duration kLeavingMax = std::chrono::seconds(5);
 
 Result<std::shared_ptr<const net::TlsContext>, Fault> tls_for(const Definition& definition,
                                                               const std::string& host, Port& port) {
@@ -86,6 +87,18 @@ Result<Login, Fault> login_for(const Definition& definition, const connector::Ur
   return login;
 }
 
+// Lets one direction finish after the other has failed.
+void wind_down(Connection& connection, Port& port) {
+  connection.direction().leave();
+  const Instant end = port.now() + kLeavingMax;
+  while (connection.turn() && !connection.direction().has_left() && port.now() < end) {
+    pollfd socket = connection.awaited();
+    if (!port.wait(std::min(end, connection.next_turn()), {&socket, 1})) {
+      return;
+    }
+  }
+}
+
 Outcome carry(std::list<Connection>& connections, const Directions& directions, Port& port) {
   bool is_ready = false;
   std::vector<pollfd> awaited;
@@ -94,6 +107,10 @@ Outcome carry(std::list<Connection>& connections, const Directions& directions, 
     Instant until = kNever;
     for (Connection& connection : connections) {
       if (auto outcome = connection.turn(); !outcome) {
+        if (connections.size() > 1) {
+          wind_down(&connection == &connections.front() ? connections.back() : connections.front(),
+                    port);
+        }
         return outcome;
       }
       awaited.push_back(connection.awaited());

@@ -30,7 +30,10 @@ class Direction {
   // Writes one thing, or returns false.
   virtual bool write(FrameWriter& writer) = 0;
   // It is called at every turn, and so at least with each heartbeat.
-  virtual Outcome check() { return {}; }
+  virtual Outcome check() = 0;
+  // Begins nothing new, and finishes what is under way, which the next attempt would repeat.
+  virtual void leave() = 0;
+  [[nodiscard]] virtual bool has_left() const = 0;
 };
 
 struct Login {
@@ -53,6 +56,7 @@ class Connection {
   Connection& operator=(const Connection&) = delete;
 
   Outcome turn();
+  [[nodiscard]] Direction& direction() const { return direction_; }
   [[nodiscard]] pollfd awaited() const { return wire_.awaited(direction_.has_room()); }
   [[nodiscard]] Instant next_turn() const { return has_more_ ? port_.now() : heartbeat_due_; }
 

@@ -10,6 +10,9 @@
 namespace godwit::rabbitmq {
 
 void Consumer::begin(FrameWriter& writer) {
+  if (has_left()) {
+    return;
+  }
   // Quorum queues know no window for a whole channel, so each queue gets its share.
   amqp_basic_qos_t qos{};
   qos.prefetch_count = static_cast<std::uint16_t>(
@@ -25,6 +28,7 @@ void Consumer::begin(FrameWriter& writer) {
   if (port_.is_trial()) {
     return;
   }
+  stage_ = Stage::kConsuming;
   // An exclusive consumer would lock the next owner out until RabbitMQ misses the heartbeats.
   for (const std::string& queue : definition_.in) {
     amqp_basic_consume_t consume{};
@@ -45,9 +49,13 @@ Outcome Consumer::on_method(const amqp_method_t& method) {
     topic_ = with_separators_swapped(
         text_of(deliver.routing_key.len > 0 ? deliver.routing_key : deliver.consumer_tag));
   } else if (method.id == AMQP_BASIC_CANCEL_METHOD) {
-    return fail(Fault{
-        fmt::format("the queue '{}' was deleted or has failed",
-                    printable(text_of(fields_of<amqp_basic_cancel_t>(method).consumer_tag)))});
+    const auto queue = text_of(fields_of<amqp_basic_cancel_t>(method).consumer_tag);
+    fault_ = Fault{fmt::format("the queue '{}' was deleted or has failed", printable(queue))};
+    leave();
+  } else if (method.id == AMQP_BASIC_CANCEL_OK_METHOD) {
+    ++queues_cancelled_;
+  } else if (method.id == AMQP_CHANNEL_CLOSE_OK_METHOD && stage_ == Stage::kClosing) {
+    stage_ = Stage::kLeft;
   }
   return {};
 }
@@ -57,11 +65,13 @@ Outcome Consumer::on_header(ContentHeader header) {
     return fail(Fault{"RabbitMQ sent a message that was not asked for"});
   }
   if (header.body_bytes > kBodyBytesMax) {
-    return fail(Fault{fmt::format("a message of {} bytes is too large; remove it from its queue",
-                                  header.body_bytes),
-                      true});
+    fault_ = Fault{"a message has more than 128 MiB; remove it from its queue", true};
+    is_skipping_ = true;
+    leave();
   }
-  if (header.body_bytes == 0) {
+  if (is_skipping_) {
+    has_delivery_ = false;
+  } else if (header.body_bytes == 0) {
     take(header, {});
   } else {
     body_.reserve(header.body_bytes);
@@ -71,6 +81,9 @@ Outcome Consumer::on_header(ContentHeader header) {
 }
 
 void Consumer::on_body(ByteView piece) {
+  if (is_skipping_) {
+    return;
+  }
   append(body_, piece);
   if (body_.size() == header_->body_bytes) {
     take(*header_, std::exchange(body_, {}));
@@ -105,9 +118,37 @@ bool Consumer::write(FrameWriter& writer) {
     ack.delivery_tag = taken_.front().tag;
   }
   if (ack.delivery_tag == 0) {
-    return false;
+    return write_farewell(writer);
   }
   writer.method(AMQP_BASIC_ACK_METHOD, ack);
+  return true;
+}
+
+void Consumer::leave() {
+  if (stage_ == Stage::kNew) {
+    stage_ = Stage::kLeft;
+  } else if (stage_ == Stage::kConsuming) {
+    stage_ = Stage::kMustCancel;
+  }
+}
+
+bool Consumer::write_farewell(FrameWriter& writer) {
+  if (stage_ == Stage::kMustCancel) {
+    for (const std::string& queue : definition_.in) {
+      writer.method(AMQP_BASIC_CANCEL_METHOD, amqp_basic_cancel_t{bytes_of(queue), 0});
+    }
+    stage_ = Stage::kDraining;
+    return true;
+  }
+  if (stage_ != Stage::kDraining || queues_cancelled_ < definition_.in.size() || has_delivery_ ||
+      !taken_.empty()) {
+    return false;
+  }
+  // The answer to this shows that RabbitMQ has read the acknowledgements.
+  writer.method(AMQP_CHANNEL_CLOSE_METHOD,
+                amqp_channel_close_t{AMQP_REPLY_SUCCESS, bytes_of(""), 0, 0});
+  stage_ = Stage::kClosing;
+  is_skipping_ = true;
   return true;
 }
 

@@ -26,8 +26,14 @@ class Consumer final : public Direction {
   Outcome on_header(ContentHeader header) override;
   void on_body(ByteView piece) override;
   bool write(FrameWriter& writer) override;
+  Outcome check() override { return fault_ && has_left() ? fail(*fault_) : Outcome(); }
+  void leave() override;
+  [[nodiscard]] bool has_left() const override { return stage_ == Stage::kLeft; }
 
  private:
+  // A consumer that leaves still takes what was prefetched: quorum queues count each return.
+  enum class Stage : std::uint8_t { kNew, kConsuming, kMustCancel, kDraining, kClosing, kLeft };
+
   // The deliveries up to `tag` may be acknowledged once the port has published `number`.
   struct Taken {
     std::uint64_t number = 0;
@@ -35,10 +41,16 @@ class Consumer final : public Direction {
   };
 
   void take(const ContentHeader& header, ByteView body);
+  bool write_farewell(FrameWriter& writer);
 
   const connector::Definition& definition_;
   connector::Port& port_;
+  Stage stage_ = Stage::kNew;
+  std::optional<Fault> fault_;
+  // An acknowledgement covers all earlier deliveries, so none is taken after one that is not.
+  bool is_skipping_ = false;
   std::size_t queues_found_ = 0;
+  std::size_t queues_cancelled_ = 0;
   std::deque<Taken> taken_;
   bool has_warned_of_own_ = false;
   bool has_warned_of_headers_ = false;

@@ -37,13 +37,7 @@ Outcome Publisher::on_method(const amqp_method_t& method) {
       fault_ = Fault{"RabbitMQ refused a message, because a queue is full or has failed"};
       break;
     }
-    case AMQP_BASIC_RETURN_METHOD:
-      fault_ =
-          Fault{fmt::format("the exchange '{}' has no binding for the routing key '{}'",
-                            definition_.exchange,
-                            printable(text_of(fields_of<amqp_basic_return_t>(method).routing_key))),
-                true};
-      break;
+
     case AMQP_CONNECTION_BLOCKED_METHOD:
       is_blocked_ = true;
       port_.warn("RabbitMQ blocks publishers: " +
@@ -63,10 +57,20 @@ Outcome Publisher::on_method(const amqp_method_t& method) {
 Outcome Publisher::on_header(ContentHeader header) {
   const auto returned = std::ranges::find_if(
       unconfirmed_, [&](const auto& entry) { return entry.second->id == header.message_id; });
-  if (!fault_ || returned == unconfirmed_.end()) {
+  if (returned == unconfirmed_.end()) {
     return fail(Fault{"RabbitMQ returned a message that was not under way"});
   }
+  const connector::Outgoing& message = *returned->second;
   unconfirmed_.erase(returned);
+  const std::string why =
+      fmt::format("the exchange '{}' has no binding for the routing key '{}'", definition_.exchange,
+                  printable(with_separators_swapped(message.publish.topic.text())));
+  if (message.sequence == 0) {
+    port_.reject(message, why);  // QoS 0 is not queued, so a pause would not save it.
+    port_.warn(why);
+  } else {
+    fault_ = Fault{why, true};
+  }
   return {};
 }
 
@@ -97,7 +101,7 @@ bool Publisher::survives(std::string_view reply) {
 }
 
 bool Publisher::write(FrameWriter& writer) {
-  if (!is_ready_ || is_blocked_ || fault_) {
+  if (!is_ready_ || is_blocked_ || is_leaving_ || fault_) {
     return false;
   }
   const connector::Outgoing* message = again_.empty() ? port_.next() : again_.front();

@@ -24,6 +24,8 @@ class Publisher final : public Direction {
   [[nodiscard]] bool survives(std::string_view reply) override;
   bool write(FrameWriter& writer) override;
   Outcome check() override;
+  void leave() override { is_leaving_ = true; }
+  [[nodiscard]] bool has_left() const override { return unconfirmed_.empty(); }
 
  private:
   void settle(std::uint64_t tag, bool with_earlier, bool is_taken);
@@ -39,6 +41,7 @@ class Publisher final : public Direction {
   Instant owed_since_;
   bool is_ready_ = false;
   bool is_blocked_ = false;
+  bool is_leaving_ = false;
 };
 
 }  // namespace godwit::rabbitmq
