@@ -1,5 +1,6 @@
 """An operator defines, steers and removes connectors by the API and by `godwit ctl`."""
 
+import concurrent.futures
 import json
 import unittest
 
@@ -82,8 +83,8 @@ class OneNode(Life, SteeredNode):
 
     def test_at_most_64_are_stored(self):
         self.begin()
-        for number in range(64):
-            self.define(f"hook-{number}")
+        with concurrent.futures.ThreadPoolExecutor(4) as pool:
+            list(pool.map(self.define, (f"hook-{number}" for number in range(64))))
         self.assertIn("64 connectors", self.admin.problem("PUT", ONE, name="more", options=self.options()).detail)
         self.define("hook-0", out=["changed"])
 

@@ -6,11 +6,12 @@ import random
 import time
 import unittest
 
-from connectors.harness import example
+from connectors.harness import connector, example
 from connectors.steering import SteeredCluster, SteeredNode
 from connectors.traffic import Publisher
 from kit.administration import HOSTILE, Problem
 from kit.members import KEPT
+from kit.reserved_ports import HOST
 
 SMALL = '[[queue]]\nclient_id = "small"\nmessages_max = 2\ndead_letters = true\n'
 RETRY = "/dead-letters/retry"
@@ -125,6 +126,15 @@ class OneNode(Letters, SteeredNode):
         self.expect_status(taken=3, delivered=1, missing=0)
         self.assertEqual(([one["topic"] for one in self.hook.messages()], self.letters()), (["a"], []))
         self.assertEqual(self.admin.items("/alarms"), [])
+
+    def test_what_could_not_come_in_is_not_sent_out(self):
+        far = self.start_godwit()
+        self.begin("[limits]\ntopic_levels_max = 4\n" + connector("far", "mqtt", url=f"mqtt://{HOST}:{far.port}", in_=["#"]))
+        self.godwit.wait_until_up("far")
+        far.publish([("a/b/c/d/e", b"deep")])
+        self.expect_letters(1)
+        self.assertIn("not valid: 1", self.ctl("dead", "retry", code=1))
+        self.assertEqual(self.payloads(reason="invalid_topic"), [b"deep"])
 
 
 class Cluster(Letters, SteeredCluster):

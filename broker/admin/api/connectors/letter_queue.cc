@@ -48,7 +48,9 @@ Outcome<LetterQueue::Slice> LetterQueue::read(std::uint64_t from) const {
   Slice slice;
   bool is_read = true;
   const auto visited = call_.visits().shard(shard_, [&](const ReplicaView& view) {
-    if (const auto* session = view.shard->sessions().find(TenantId(), mqtt::kDeadLetterSession)) {
+    const auto* session = view.shard->sessions().find(TenantId(), mqtt::kDeadLetterSession);
+    // A client of an earlier version may have this id. Only feature level 3 counts a session.
+    if (session != nullptr && session->row.is_counted) {
       slice = {{session->number, session->row.epoch},
                session->queue.size(),
                session->row.next_sequence.value(),
