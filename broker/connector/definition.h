@@ -66,7 +66,7 @@ struct Definition {
   std::string servers = {};  // HOST:PORT, separated by commas.
   std::string topic = {};
   std::string key = "topic";  // This is a field.
-  std::string group = {};     // Empty: "godwit-" and the connector's name.
+  std::string group = {};     // Empty: made of the names of connector and cluster.
   bool tls = false;
   std::string sasl_mechanism = "PLAIN";  // Or "SCRAM-SHA-256" or "SCRAM-SHA-512".
 

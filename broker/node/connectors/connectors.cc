@@ -140,6 +140,9 @@ Result<std::string, Problems> Connectors::check(std::string_view name,
   if (!read) {
     return fail(read.error());
   }
+  if (const auto fits = check_beside(*read, plan_); !fits) {
+    return fail(Problems{fits.error()});
+  }
   return config::connector_json(*read, config_.connector_settings);
 }
 

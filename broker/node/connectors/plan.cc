@@ -4,8 +4,19 @@
 #include <utility>
 
 #include "broker/config/connectors.h"
+#include "broker/connector/checks.h"
 
 namespace godwit::node {
+
+Result<void> check_beside(const connector::Definition& definition, const ConnectorPlan& plan) {
+  for (const auto& [name, other] : plan) {
+    if (name != definition.name && other.task &&
+        connector::share_a_session(definition, other.task->definition)) {
+      return fail(Error{"client_id: the connector " + name + " has the same one at that broker"});
+    }
+  }
+  return {};
+}
 
 ConnectorPlan plan_connectors(const config::Config& config,
                               std::span<const connector::Record> records) {
@@ -30,6 +41,14 @@ ConnectorPlan plan_connectors(const config::Config& config,
     }
     if (const auto found = plan.find(record.name); found != plan.end() && found->second.task) {
       found->second.task->is_paused = record.is_paused;
+    }
+  }
+  for (auto& [name, planned] : plan) {
+    if (planned.task && planned.source == "api") {
+      if (const auto fits = check_beside(planned.task->definition, plan); !fits) {
+        planned.task.reset();
+        planned.problem = fits.error().text;
+      }
     }
   }
   const auto makes_letters = [](const front::QueueRule& rule) { return rule.limits.dead_letters; };

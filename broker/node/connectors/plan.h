@@ -26,6 +26,10 @@ struct Planned {
 };
 using ConnectorPlan = std::map<std::string, Planned, std::less<>>;
 
+// Refuses a bridge that would take the remote session of another one, and discard its messages.
+[[nodiscard]] Result<void> check_beside(const connector::Definition& definition,
+                                        const ConnectorPlan& plan);
+
 [[nodiscard]] ConnectorPlan plan_connectors(const config::Config& config,
                                             std::span<const connector::Record> records);
 

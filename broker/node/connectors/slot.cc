@@ -78,11 +78,10 @@ connector::Status ConnectorSlot::status() const {
 }
 
 void ConnectorSlot::raise_alarm() {
-  if (name_ == kLettersName) {
-    return;
-  }
   std::string alarm;
-  if (const connector::Status now = status(); !runner_ && task() == nullptr && !is_unused()) {
+  if (const connector::Status now = status(); name_ == kLettersName) {
+    alarm = now.missing > 0 ? "dead letters are lost, because their queue was full" : "";
+  } else if (!runner_ && task() == nullptr && !is_unused()) {
     alarm = now.last_error;
   } else if (now.missing > 0) {
     alarm = "messages have left the queue that are neither delivered nor dead letters";
