@@ -76,6 +76,12 @@ class Webhook:
             self._tls.verify_mode = ssl.CERT_REQUIRED
             self._tls.load_verify_locations(client_ca)
 
+    def __enter__(self):
+        return self.start()
+
+    def __exit__(self, *_):
+        self.kill()
+
     def start(self):
         self._listener = Listener((HOST, self.port), self._serve)
         threading.Thread(target=self._listener.serve_forever, args=(0.1,), daemon=True).start()
@@ -97,6 +103,9 @@ class Webhook:
 
     def payloads(self):
         return [payload_of(message) for message in self.messages()]
+
+    def arrived(self):
+        return [(message["id"], payload_of(message)) for message in self.messages()]
 
     def take(self, request):
         answer = self.answer

@@ -16,6 +16,10 @@ namespace {
 
 using connector::Fault;
 
+// Servers also answer 400 to a missing client certificate or a wrong signature. So many in a row
+// end the attempt, lest a whole backlog become dead letters unnoticed.
+constexpr std::size_t kBadRequestsMax = 100;
+
 class Hook {
  public:
   Hook(const connector::Definition& definition, const connector::Url& url, connector::Port& port)
@@ -130,6 +134,12 @@ class Hook {
     if (verdict == Verdict::kDelivered) {
       limit_ = std::min<std::size_t>(limit_ + limit_ / 4 + 1, UINT16_MAX);
     }
+    bad_requests_ = answer->status == 400 ? bad_requests_ + 1 : 0;
+    if (bad_requests_ == kBadRequestsMax) {
+      return fail(Fault{fmt::format("{} to {} messages in a row; check url, secret and certificate",
+                                    text, kBadRequestsMax),
+                        true});
+    }
     return {};
   }
 
@@ -147,7 +157,9 @@ class Hook {
   std::string login_;
   std::vector<const connector::Outgoing*> waiting_;
   // A rejected batch halves this. It grows slowly, because the size may have been the cause.
-  std::size_t limit_ = UINT16_MAX;
+  // It begins small, because the last attempt may have ended at a batch that took too long.
+  std::size_t limit_ = 1;
+  std::size_t bad_requests_ = 0;
   bool is_ready_ = false;
   bool has_warned_ = false;
 };
