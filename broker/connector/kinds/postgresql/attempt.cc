@@ -35,8 +35,7 @@ class Writer {
         statement_(definition, connection),
         timeout_seconds_(definition.timeout_seconds),
         batch_max_(definition.batch_messages_max == 0 ? kDefaultBatchMessages
-                                                      : definition.batch_messages_max),
-        limit_(batch_max_) {}
+                                                      : definition.batch_messages_max) {}
 
   Fault run() {
     Result<void, Fault> outcome = start();
@@ -117,6 +116,7 @@ class Writer {
     for (const Outgoing* message : batch) {
       next.pass(*message);
     }
+    const Instant slow = port_.now() + Duration(std::chrono::seconds(timeout_seconds_)) / 4;
     connection_.query("begin");
     positions_.move(position_, next);
     statement_.execute(batch);
@@ -136,7 +136,8 @@ class Writer {
     }
     position_ = next;
     forget(batch.size());
-    limit_ = std::min(2 * limit_, batch_max_);
+    limit_ = port_.now() > slow ? (batch.size() + 1) / 2
+                                : std::clamp(2 * batch.size(), limit_, batch_max_);
     report_ready();
     return {};
   }
@@ -156,7 +157,7 @@ class Writer {
     if (batch.size() > 1) {
       limit_ = batch.size() / 2;
     } else {
-      port_.reject(*batch.front(), reply.error->without_data().text);
+      port_.reject(*batch.front(), reply.error->quoted("write the message").text);
       forget(1);
     }
     return {};
@@ -179,7 +180,9 @@ class Writer {
   Statement statement_;
   std::uint32_t timeout_seconds_;
   std::size_t batch_max_;
-  std::size_t limit_;  // A rejected batch halves this, and a written one doubles it.
+  // A rejected or slow batch halves this, and another doubles it. It begins small, because the last
+  // attempt may have ended at a batch that takes longer than the timeout.
+  std::size_t limit_ = 1;
   Position position_;
   std::vector<const Outgoing*> waiting_;
   bool is_ready_ = false;

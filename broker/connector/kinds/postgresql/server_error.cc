@@ -21,22 +21,13 @@ struct Meaning {
 // The first row that fits counts.
 constexpr Meaning kMeanings[] = {
     {"08", "the connection has failed", true},
-    {"22001", "a value is too long"},
-    {"22003", "a number is out of range"},
-    {"22P02", "a value does not have the syntax of its type"},
-    {"22", "a value is invalid"},
-    {"23502", "a value is missing"},
-    {"23503", "a foreign key is violated"},
-    {"23505", "a unique key exists already"},
-    {"23514", "a check has failed, or no partition takes the row"},
-    {"23", "a constraint is violated"},
+    {"2200H", "a sequence is used up"},
     {"25", "the transaction is read-only or was idle for too long", true},
     {"40", "the transaction has conflicted with another", true},
     {"42501", "the user lacks a permission"},
     {"42601", "the syntax is wrong"},
     {"42", "a table, column or function is missing or has changed"},
     {"53", "the server lacks disk space, memory or connections", true},
-    {"54", "a value is too large or too deeply nested"},
     {"55P03", "a lock is not available", true},
     {"57014", "the statement was too slow or was cancelled", true},
     {"57", "the server has ended the session", true},
@@ -53,6 +44,9 @@ std::string excerpt(std::string_view text) { return printable(text.substr(0, kQu
 }  // namespace
 
 bool ServerError::is_about_message() const {
+  if (state == "2200H") {
+    return false;
+  }
   // Some types, such as tsvector, report bad input as an error of syntax or an internal one.
   return state.starts_with("22") || state.starts_with("23") || state == "54000" ||
          state == "54001" || (is_in_parameter && (state == "42601" || state == "XX000"));
@@ -81,7 +75,10 @@ connector::Fault connect_fault(std::string_view text) {
       all.append(all.empty() ? "" : "; ").append(line);
     }
   }
-  return {excerpt(all), std::ranges::any_of(kLastingMarks, [&](std::string_view mark) {
+  const bool lacks_trust = all.find("support SSL") != std::string::npos ||
+                           all.find("verify failed") != std::string::npos;
+  return {excerpt(all) + (lacks_trust ? "; check ca_file and the ?sslmode= of the url" : ""),
+          std::ranges::any_of(kLastingMarks, [&](std::string_view mark) {
             return all.find(mark) != std::string::npos;
           })};
 }

@@ -16,7 +16,7 @@ struct ServerError {
 
   // Says whether the values of a message are the cause, if the user's statement has failed.
   [[nodiscard]] bool is_about_message() const;
-  // Quotes the server, so it is only for commands that were given no message.
+  // Quotes the server, so it is only for dead letters, and for commands that had no message.
   [[nodiscard]] connector::Fault quoted(std::string_view doing) const;
   [[nodiscard]] connector::Fault without_data() const;
 };

@@ -40,13 +40,17 @@ Result<void, Fault> mask_environment(Settings& settings) {
   return {};
 }
 
-Result<void, Fault> add_tls(const connector::Definition& definition, std::string_view query,
+Result<void, Fault> add_tls(const connector::Definition& definition, const connector::Url& url,
                             Settings& settings) {
   constexpr std::string_view kKey = "sslmode=";
+  const std::string_view query = url.query;
   if (!query.empty() && !query.starts_with(kKey)) {
     return fail(Fault{"url may have only ?sslmode=", true});
   }
-  std::string mode(query.empty() ? "prefer" : query.substr(kKey.size()));
+  const std::string& host = url.endpoint.host;
+  const bool is_local = host == "localhost" || host == "127.0.0.1" || host == "::1";
+  const std::string_view usual = is_local ? "prefer" : "verify-full";
+  std::string mode(query.empty() ? usual : query.substr(kKey.size()));
   std::string authorities = kNoFile;
   if (!definition.ca_file.empty()) {
     mode = "verify-full";
@@ -107,7 +111,7 @@ Result<std::string, Fault> settings_of(const connector::Definition& definition,
     }
     settings["password"] = std::move(*password);
   }
-  if (auto added = add_tls(definition, url.query, settings); !added) {
+  if (auto added = add_tls(definition, url, settings); !added) {
     return fail(added.error());
   }
   if (auto masked = mask_environment(settings); !masked) {
