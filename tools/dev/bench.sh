@@ -15,7 +15,8 @@ bench_peer_packages() {
   fi
 }
 
-# verb_bench [quick|full|smoke|storm|fleet|edge|nodes|groups|threads|--check|--accept|micro] [further arguments of the program behind it]
+# verb_bench [quick|full|smoke|storm|fleet|edge|nodes|groups|threads|connectors|--check|--accept|micro]
+#   [further arguments of the program behind it]
 verb_bench() {
   [ $# -gt 0 ] || set -- quick
   STEPS=4
@@ -62,6 +63,11 @@ verb_bench() {
       configure_and_compile release godwit godwit_load
       step "shared groups" "the lines above say which program has failed, and why" \
         "$PYTHON" tests/bench/groups.py --godwit "$RELEASE_BINARY" "${@:2}"
+      ;;
+    connectors)
+      configure_and_compile release godwit godwit_load
+      step "connectors" "the lines above say what has failed" \
+        "$PYTHON" tests/bench/connector_costs.py --godwit "$RELEASE_BINARY" "${@:2}"
       ;;
     threads)
       configure_and_compile release godwit
