@@ -66,8 +66,8 @@ client::ClientSettings settings_without_login(const Definition& definition,
   // No Maximum Packet Size is announced, because a broker discards what is larger (MQTT-3.1.2-25).
   settings.limits.in_flight_max = std::min(definition.in_flight_max, client::kInFlightCeiling);
   settings.limits.receive_maximum = settings.limits.in_flight_max;
-  settings.limits.tolerates_excess =
-      true;  // Mosquitto 2.0.11 exceeds limits and forwards invalid values.
+  // Mosquitto 2.0.11 exceeds our Receive Maximum with a backlog, and forwards invalid properties.
+  settings.limits.tolerates_excess = true;
   settings.limits.connack_timeout = std::chrono::seconds(definition.timeout_seconds);
   settings.limits.pingresp_timeout = settings.limits.connack_timeout;
   return settings;
