@@ -6,8 +6,10 @@ import time
 import unittest
 
 from connectors.traffic import Publisher
+from kit import amqp, coap
 from kit import mqtt_packets as mqtt
-from kit.broker import TOP, run, table
+from kit.broker import TOP, run, table, wait_until
+from kit.http_door import DoorClient
 from kit.members import KEPT, MembersTest, alone, lose_disk
 from kit.raw_client import RawClient
 
@@ -165,6 +167,23 @@ class FullQueues(MembersTest):
         self.assertEqual(self.connected(node, "").publish("$dead/expired/t", qos=1), NOT_AUTHORIZED)
         with RawClient(node.ports.mqtt) as client:
             self.assertEqual(client.connect(will=mqtt.Will("$dead/expired/t", b"")).reason, NOT_AUTHORIZED)
+
+
+class OtherProtocols(amqp.AmqpTest):
+    def test_each_hears_of_the_refusal_also_without_a_disk(self):
+        listeners = amqp.LISTENER + coap.LISTENER + table("listener.http", bind="127.0.0.1:0")
+        self.broker = self.start_open_broker(config=TABLES + table("storage", enabled=False) + listeners)
+        with RawClient(self.broker.port) as client:
+            client.connect("tiny", **KEPT)
+            client.subscribe("t", qos=1)
+            client.disconnect()
+        door = self.enterContext(DoorClient(self.broker.ports_of("http_door")[0]))
+        device = self.enterContext(coap.Device(self.broker.ports_of("coap")[0]))
+        wait_until(lambda: door.topic("POST", "t", b"x").status == 429, "the refusal")
+        device.request(coap.POST, "/ps/t", b"x").expect("4.29")
+        self.assertEqual(self.amqp().sender("t").send(b"x"), "released")
+        self.assertEqual(self.broker.metric("godwit_publishes_queue_full_total"), 3)
+        self.assertEqual(self.broker.metric("godwit_messages_dropped_total"), 0)
 
 
 if __name__ == "__main__":
