@@ -8,6 +8,7 @@ from connectors.harness import connector
 from connectors.steering import ONE, SteeredCluster, SteeredNode
 from connectors.targets.webhook import Webhook
 from kit.administration import HOSTILE, Admin
+from kit.reserved_ports import HOST
 
 
 class Life:
@@ -17,7 +18,7 @@ class Life:
         self.admin.publish("out/a", "first")  # Success has meant that it is subscribed.
         self.act("test")
         self.expect_status(state="running", source="api", taken=1, delivered=1)
-        self.assertEqual(self.admin.get(ONE, name="hook")["definition"], self.options())
+        self.assertEqual(self.admin.get(ONE, name="hook")["definition"], self.options(url=self.shown_url()))
 
         self.act("pause")
         self.define(out=["other/#"])
@@ -43,6 +44,9 @@ class Life:
 
 
 class OneNode(Life, SteeredNode):
+    def shown_url(self):
+        return self.hook.url
+
     def test_ctl_takes_pairs_json_a_file_and_standard_input(self):
         self.begin()
         wanted = self.options(out=["a/#", "b"], timeout_seconds=7, secret_file="key")
@@ -80,6 +84,26 @@ class OneNode(Life, SteeredNode):
         self.define()
         self.wait(lambda: self.godwit.events("admin_act", act="PUT connectors/{name}", outcome="done"), "the audit")
         self.assertNotIn("sesame", self.godwit.log())
+
+    def test_only_an_admin_sees_path_and_query_of_a_url(self):
+        origin = f"http://{HOST}:{self.hook.port}"
+        self.begin("".join(connector(name, **self.options(url=f"{origin}/sesame?key=sesame")) for name in ("a", "b")))
+        self.define(url=f"{origin}/?key=sesame")
+        for role in ("look", "steer", "all"):
+            admin = Admin(self.admin.port, self.tokens[role])
+            for answer in (admin.get(ONE, name="a"), admin.get(ONE, name="hook"), admin.get("/config")):
+                self.assertIn("webhook", str(answer))
+                self.assertEqual("sesame" in str(answer), role == "all", role)
+
+    def test_two_bridges_cannot_share_a_session(self):
+        self.begin()
+        options = self.options(kind="mqtt", url=f"mqtt://{HOST}:{self.hook.port}", client_id="same")
+        for _ in range(2):
+            self.define("first", **options)
+        problem = self.admin.problem("PUT", ONE, name="second", options=options)
+        self.assertEqual(problem.status, 400)
+        self.assertIn("has the same one at that broker", problem.detail)
+        self.define("second", **options | {"client_id": "other"})
 
     def test_at_most_64_are_stored(self):
         self.begin()
@@ -131,6 +155,28 @@ class OneNode(Life, SteeredNode):
 
 
 class ThreeNodes(Life, SteeredCluster):
+    def shown_url(self):
+        return f"http://{HOST}:{self.hook.port}/***"  # An edge node passes on no role.
+
+    def test_a_removal_needs_every_storage_node_and_no_edge_node(self):
+        self.begin()
+        self.define()
+        self.act("pause")
+        self.admin.publish("out/a")
+        owner = self.admin.get(ONE, name="hook")["owner"]
+        silent, *others = sorted(self.nodes, key=lambda node: node.address == owner)
+        self.admin = self.admin_at(others[0])
+        self.node.kill()
+        silent.kill()
+        self.wait_until_ready(*others)
+        problem = self.admin.problem("DELETE", ONE, name="hook")
+        self.assertEqual(problem.status, 503)
+        self.assertRegex(problem.detail, f"keeps its backlog.*{silent.address}")
+        self.start(silent)
+        self.wait_until_even(*self.nodes)
+        self.expect_status(source="api", state="paused", waiting=1)
+        self.assertEqual(self.admin.call("DELETE", ONE, name="hook")["discarded"], 1)
+
     def test_every_node_shows_the_owner_or_that_there_is_none(self):
         self.begin()
         self.define()

@@ -1,7 +1,9 @@
 """Dead letters are listed, go back to their own sessions, and are lost by no retry."""
 
+import base64
 import concurrent.futures
 import datetime
+import json
 import random
 import time
 import unittest
@@ -112,6 +114,33 @@ class OneNode(Letters, SteeredNode):
         self.assertEqual(self.payloads(), [b"gone", b"denied", *numbers(5)[2:]])
         self.assertEqual([one.payload for one in self.take_all("small")], numbers(2))
 
+    def cursor_of_a_begun_sweep(self, has_found):
+        """A real one comes only after a second of work, which no number of letters ensures."""
+        page = self.admin.get("/dead-letters", limit=1)
+        head = json.loads(base64.urlsafe_b64decode(page["next"].replace("~", "=")))["from"] - 1
+        state = {"head": head, "at": head, "end": head + page["waiting"], "has_found": has_found}
+        return base64.urlsafe_b64encode(json.dumps(state).encode()).decode().replace("=", "~")
+
+    def test_a_sweep_is_refused_once_another_has_moved_its_letters(self):
+        self.begin_with_meters()
+        self.lose("meter-a", numbers(3))
+        for has_found in (False, True):
+            self.lose("meter-b", numbers(3))
+            cursor = self.cursor_of_a_begun_sweep(has_found)
+            self.ctl("dead", "clear", "--session", "meter-b")
+            self.assertEqual(self.admin.problem("POST", RETRY, session="meter-a", cursor=cursor).status, 409)
+        cursor = self.cursor_of_a_begun_sweep(True)
+        self.assertEqual(self.admin.call("DELETE", "/dead-letters", count=1, cursor=cursor)["removed"], 1)
+        self.assertEqual(self.admin.problem("DELETE", "/dead-letters", count=1, cursor=cursor).status, 409)
+        self.assertEqual(self.payloads(), numbers(3)[1:])
+
+    def test_a_letter_that_is_too_large_for_its_queue_holds_up_no_other(self):
+        self.begin_with_meters('[[queue]]\nclient_id = "narrow"\nbytes_max = 4096\ndead_letters = true\n')
+        self.lose("narrow", [bytes(5000), *numbers(3)])
+        self.assertRegex(self.ctl("dead", "retry", code=1), "given back: 3.*larger than.*: 1")
+        self.assertEqual([one.payload for one in self.take_all("narrow")], numbers(3))
+        self.assertEqual([one["message"]["payload_bytes"] for one in self.letters()], [5000])
+
     def test_what_a_target_has_rejected_is_sent_again(self):
         self.begin()
         self.hook.answer = 422
@@ -147,7 +176,7 @@ class Cluster(Letters, SteeredCluster):
             try:
                 return admin.call("POST", RETRY)["next"] is None
             except Problem as problem:
-                self.assertIn(problem.status, (503, 504))
+                self.assertIn(problem.status, (409, 503, 504))
                 return False
 
         self.wait(is_done, "the retry")

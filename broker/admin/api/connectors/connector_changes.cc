@@ -2,11 +2,11 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <iterator>
 
 #include "broker/admin/api/connectors/survey.h"
 #include "broker/admin/api/routes/publishing.h"
-#include "broker/admin/api/routes/session_change.h"
 #include "broker/mqtt/text/connector_names.h"
 
 namespace godwit::admin {
@@ -92,6 +92,22 @@ Outcome<Sighting> change_pause(const Call& call, bool is_paused) {
                          "The change is stored, but the connector does not show it yet.");
 }
 
+// The file of a silent storage node may define the connector.
+Outcome<void> require_storage_answers(const Call& call, std::vector<Missing> missing) {
+  ClusterFacts page;
+  auto visited = call.visits().service([&] { page = call.host().operations().cluster(); });
+  std::erase_if(missing, [&](const Missing& one) {
+    return std::ranges::count(page.edge_nodes, one.node, &MemberFacts::address) > 0;
+  });
+  if (visited && !missing.empty()) {
+    return problem(kUnavailable,
+                   "The connector keeps its backlog, because the file of a missing node may define "
+                   "it. Start or remove that node, and repeat the request." +
+                       sentences_about(missing));
+  }
+  return visited;
+}
+
 // Returns when no node follows the stored definition any more.
 Outcome<Sighting> withdraw_definition(const Call& call) {
   if (const auto stored = store_connector_record(call, kConnectorRecord, std::nullopt); !stored) {
@@ -108,22 +124,63 @@ Outcome<Sighting> withdraw_definition(const Call& call) {
                          "yet, and keeps its backlog. Repeat the request.");
 }
 
+tl::unexpected<Problem> defined_again() {
+  return problem(kRefused, "The connector was defined again meanwhile, and keeps its backlog.");
+}
+
+// A connector that starts again begins a new epoch, and the shard then ignores this command.
+Outcome<void> end_connector_session(const Call& call, const std::string& id, const Mark& first) {
+  constexpr Duration kPurgeRepeatTime = std::chrono::milliseconds(500);
+  const ShardId shard = call.visits().shard_of(id);
+  const Instant until = call.host().now() + kChangeTime;
+  ShardReader shards(call);
+  Instant again = call.host().now();
+  do {
+    const auto mark = shards.ask(shard.value(), MarkQuestion{id, {}});
+    if (mark && mark->by.session != first.by.session) {
+      return {};
+    }
+    if (mark && mark->by != first.by) {
+      return defined_again();
+    }
+    if (call.host().now() >= again) {
+      call.host().request(
+          shard,
+          records::Purge{first.by.owned(), true, records::QueueSequence(first.next_sequence),
+                         kPurgedMessagesMax},
+          until);
+      again = call.host().now() + kPurgeRepeatTime;
+    }
+  } while (call.visits().pause(until));
+  return problem(kUnconfirmed, "The end of the backlog is not confirmed. Repeat the request.");
+}
+
 // Returns the number of messages that waited just before the end.
 Outcome<std::uint64_t> discard_backlog(const Call& call) {
   const std::string name = call.text("name");
-  if (!call.visits().catch_up(call.host().now() + kAnswerTime)) {
+  const std::string id = session_of_connector(name);
+  const Instant until = call.host().now() + kChangeTime;
+  ShardReader shards(call);
+  // The epoch is read before the check for a definition, so a later definition has a later one.
+  Outcome<Mark> mark;
+  do {
+    mark = shards.ask(call.visits().shard_of(id).value(), MarkQuestion{id, {}});
+  } while (mark && mark->is_connected && call.visits().pause(until));
+  if (!mark || !call.visits().catch_up(call.host().now() + kAnswerTime)) {
     return problem(kUnconfirmed, "The connector still has its backlog. Repeat the request.");
   }
   if (has_connector_record(call, kConnectorRecord)) {
-    return problem(kRefused, "The connector was defined again meanwhile, and keeps its backlog.");
+    return defined_again();
   }
-  ShardReader shards(call);
+  if (mark->is_connected) {
+    return problem(kUnconfirmed,
+                   "The connector still runs, and keeps its backlog. Repeat the request.");
+  }
   const auto queue = queue_of_connector(call, shards, name);
   if (!queue || !*queue) {
     return queue ? Outcome<std::uint64_t>(0U) : fail(queue.error());
   }
-  const auto ended =
-      change_session(call, front::Steering::Act::kEndSession, session_of_connector(name));
+  const auto ended = mark->exists() ? end_connector_session(call, id, *mark) : defined_again();
   if (!ended) {
     return fail(ended.error());
   }
@@ -134,8 +191,9 @@ Outcome<void> check_removal(const Call& call) {
   if (session_of_connector(call.text("name")) == mqtt::kDeadLetterSession) {
     return problem(kRefused, "That is no connector. `dead clear` discards the dead letters.");
   }
-  if (has_connector_record(call, kConnectorRecord)) {
-    return {};
+  if (auto heard = require_storage_answers(call, survey_connectors(call).missing);
+      !heard || has_connector_record(call, kConnectorRecord)) {
+    return heard;
   }
   const auto seen = find_connector(call);
   if (seen && seen->sources.contains("file")) {
@@ -203,8 +261,8 @@ Outcome<ConnectorRemoved> remove_connector(const Call& call) {
         "The stored definition is removed. The configuration file defines the connector again, "
         "and it keeps its backlog."};
   }
-  const auto unpaused =
-      seen ? store_connector_record(call, kPauseRecord, std::nullopt) : fail(seen.error());
+  const auto heard = seen ? require_storage_answers(call, seen->missing) : fail(seen.error());
+  const auto unpaused = heard ? store_connector_record(call, kPauseRecord, std::nullopt) : heard;
   const auto discarded = unpaused ? discard_backlog(call) : fail(unpaused.error());
   if (!discarded) {
     return fail(discarded.error());

@@ -54,13 +54,29 @@ Outcome<Page<ConnectorFacts>> list_connectors(const Call& call) {
   return page;
 }
 
+// The path and the query of a URL may hold a key.
+std::string definition_with_masked_url(const std::string& definition) {
+  Json options = Json::parse(definition, nullptr, false);
+  if (!options.contains("url") || !options["url"].is_string()) {
+    return definition;
+  }
+  const auto url = options["url"].get<std::string>();
+  const std::size_t path = url.find_first_of("/?", url.find("://") + 3);
+  options["url"] = path == std::string::npos ? url : url.substr(0, path) + "/***";
+  return text_of(options);
+}
+
 Outcome<ConnectorDetails> show_connector(const Call& call) {
   const auto seen = find_connector(call);
   if (!seen) {
     return fail(seen.error());
   }
   ShardReader shards(call);
-  return ConnectorDetails{describe_connector(call, shards, *seen)};
+  ConnectorDetails details{describe_connector(call, shards, *seen)};
+  if (call.who().role != Role::kAll) {
+    details.definition = definition_with_masked_url(details.definition);
+  }
+  return details;
 }
 
 Outcome<Done> test_connector(const Call& call) {

@@ -108,10 +108,12 @@ DeadLettersSwept report_of_sweep(const SweepState& state, bool retries) {
   DeadLettersSwept report{
       fmt::format("Dead letters {}: {}.", retries ? "given back" : "discarded", state.removed),
       state.removed};
-  for (const auto& [count, why] : {std::pair(state.no_session, "their session is gone"),
-                                   std::pair(state.no_room, "their session's queue is full"),
-                                   std::pair(state.not_authorized, "the rules deny them"),
-                                   std::pair(state.invalid, "their topic or size is not valid")}) {
+  for (const auto& [count, why] :
+       {std::pair(state.no_session, "their session is gone"),
+        std::pair(state.no_room, "their session's queue is full"),
+        std::pair(state.too_large, "they are larger than their queue's room"),
+        std::pair(state.not_authorized, "the rules deny them"),
+        std::pair(state.invalid, "their topic or size is not valid")}) {
     report.failed += count;
     report.message += count > 0 ? fmt::format(" Kept because {}: {}.", why, count) : "";
   }

@@ -5,6 +5,7 @@
 #include "broker/admin/api/connectors/letter_queue.h"
 #include "broker/admin/api/connectors/requeues.h"
 #include "broker/mqtt/text/connector_names.h"
+#include "broker/shard/delivery/session_delivery.h"
 
 namespace godwit::admin {
 namespace {
@@ -22,6 +23,13 @@ class LetterSweep {
     if (!slice) {
       return fail(slice.error());
     }
+    const std::uint64_t head = slice->end - slice->waiting;
+    if (state_.end != 0 && head != state_.head) {
+      return problem(kRefused,
+                     "Another request has moved or removed dead letters meanwhile. List what is "
+                     "left, and begin again without a cursor.");
+    }
+    state_.head = head;
     state_.end = state_.end == 0 ? slice->end : std::min(state_.end, slice->end);
     std::erase_if(slice->letters,
                   [&](const auto& one) { return one.sequence.value() >= state_.end; });
@@ -34,7 +42,7 @@ class LetterSweep {
     if (!state_.has_found) {
       state_.has_found = std::ranges::any_of(items, &Item::leaves);
       if (state_.has_found) {  // The work begins at the head.
-        state_.at = std::min(slice->end - slice->waiting, state_.end - 1);
+        state_.at = std::min(head, state_.end - 1);
       }
       return {};
     }
@@ -43,6 +51,12 @@ class LetterSweep {
     done = done ? queue_.remove(*slice, until_) : done;
     if (done) {
       state_.removed += static_cast<std::uint64_t>(std::ranges::count_if(items, &Item::leaves));
+      state_.head = state_.at;
+    } else if (!order_.retries) {
+      return problem(
+          kUnconfirmed,
+          "The last step is not confirmed. It may still discard its chosen letters, and others may "
+          "be there twice. List what is left first: a repeated count discards further letters.");
     }
     return done;
   }
@@ -102,9 +116,16 @@ class LetterSweep {
     if (!payload) {
       return fail(payload.error());
     }
+    std::string record = item.letter.as_original(*payload);
+    // It may never fit, and in the chain it would hold up all letters behind it.
+    if (shard::cost_of(as_bytes(record), {}) > (*chain)->to.bytes_free) {
+      ++state_.too_large;
+      item.leaves = false;
+      return {};
+    }
     item.chain = *chain;
     item.place = (*chain)->records.size();
-    (*chain)->records.push_back(item.letter.as_original(*payload));
+    (*chain)->records.push_back(std::move(record));
     return {};
   }
 

@@ -17,17 +17,19 @@ namespace godwit::admin {
 struct SweepState {
   std::uint64_t at = 0;    // This is the sequence of the next letter to look at.
   std::uint64_t end = 0;   // Letters from here on have come since the start.
+  std::uint64_t head = 0;  // The queue begins here, unless another request has moved letters.
   bool has_found = false;  // Until a chosen letter is found, the sweep only reads.
   bool has_copied = false;
   std::uint64_t removed = 0;
   // These letters were chosen, and stay.
   std::uint64_t no_session = 0;
   std::uint64_t no_room = 0;
+  std::uint64_t too_large = 0;
   std::uint64_t not_authorized = 0;
   std::uint64_t invalid = 0;
 };
-GODWIT_FIELDS(SweepState, at, end, has_found, has_copied, removed, no_session, no_room,
-              not_authorized, invalid);
+GODWIT_FIELDS(SweepState, at, end, head, has_found, has_copied, removed, no_session, no_room,
+              too_large, not_authorized, invalid);
 
 struct SweepOrder {
   bool retries = false;

@@ -42,7 +42,8 @@ Outcome<Sighting> await_connector(const Call& call,
   constexpr Duration kSurveyPause = std::chrono::milliseconds(50);
   for (const Instant until = call.host().now() + kChangeTime;;) {
     ConnectorSurvey survey = survey_connectors(call);
-    const Sighting& seen = survey.connectors[call.text("name")];
+    Sighting& seen = survey.connectors[call.text("name")];
+    seen.missing = survey.missing;
     if (condition(seen)) {
       return seen;
     }

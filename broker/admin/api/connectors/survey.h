@@ -15,6 +15,7 @@ struct Sighting {
   connector::Status status;       // It is the owner's, if there is one.
   std::string node;               // This node has given the status.
   std::set<std::string> sources;  // Nodes differ while a change spreads, or if their files do.
+  std::vector<Missing> missing;   // Only await_connector fills this in.
 };
 
 struct ConnectorSurvey {

@@ -94,6 +94,16 @@ Outcome<Page<AlarmFacts>> list_alarms(const Call& call) {
   return page;
 }
 
+// The URL of a connector may hold a key. Each option has one line.
+std::string configuration_with_masked_urls(std::string toml) {
+  constexpr std::string_view kUrlLine = "\nurl = ";
+  for (auto at = toml.find(kUrlLine); at != std::string::npos; at = toml.find(kUrlLine, at)) {
+    at += kUrlLine.size();
+    toml.replace(at, toml.find('\n', at) - at, R"("***")");
+  }
+  return toml;
+}
+
 Outcome<Configuration> show_configuration(const Call& call) {
   const auto only = call.chosen_node();
   if (!only) {
@@ -103,7 +113,10 @@ Outcome<Configuration> show_configuration(const Call& call) {
   if (gathered.replies.empty()) {
     return problem(kUnavailable, "There is no answer." + sentences_about(gathered.missing));
   }
-  return Configuration{gathered.replies.front().first, gathered.replies.front().second.toml};
+  const auto& [node, reply] = gathered.replies.front();
+  return Configuration{node, call.who().role == Role::kAll
+                                 ? reply.toml
+                                 : configuration_with_masked_urls(reply.toml)};
 }
 
 Outcome<Page<NodeReload>> reload_nodes(const Call& call) {
