@@ -145,7 +145,7 @@ SUB_ROOMS = {
     "cluster/membership": "contacts spread",
     "cluster/raft": "types state roles",
     "cluster/replica": "ports disk snapshots",
-    "storage/rocksdb": "files engine",
+    "storage/rocksdb": "files cache engine",
 }
 
 # Each third-party library has the prefixes of its headers and of its targets in PACKAGES.

@@ -10,6 +10,7 @@
 #include <string>
 
 #include "storage/error.h"
+#include "storage/rocksdb/cache/cache_keeper.h"
 #include "storage/rocksdb/engine/engine_log.h"
 #include "storage/rocksdb/engine/engine_watch.h"
 #include "storage/rocksdb/engine/rocks_store.h"
@@ -36,11 +37,11 @@ struct Engine {
   std::shared_ptr<EngineWatch> watch;
   std::shared_ptr<rocksdb::Cache> cache;
   std::shared_ptr<rocksdb::Statistics> statistics;
+  std::shared_ptr<CacheKeeper> cache_keeper;
   std::unique_ptr<rocksdb::DB> db;
   std::array<rocksdb::ColumnFamilyHandle*, kTables> tables{};
   rocksdb::ColumnFamilyHandle* unused = nullptr;  // The family "default", which RocksDB requires.
-  bool may_use_hints = false;       // The writer sets this for a batch that removes no range.
-  std::uint64_t cache_lookups = 0;  // RocksStore::tidy saw this count at its last call.
+  bool may_use_hints = false;  // The writer sets this for a batch that removes no range.
 };
 
 // These functions build RocksDB's options; engine_options.cc gives the reasons. The first also

@@ -43,9 +43,9 @@ class EngineCounts final : public rocksdb::Statistics {
   }
 
  private:
-  static constexpr std::array<std::uint32_t, 4> kKept = {
+  static constexpr std::array<std::uint32_t, 6> kKept = {
       rocksdb::BLOCK_CACHE_HIT, rocksdb::BLOCK_CACHE_MISS, rocksdb::BLOCK_CACHE_BYTES_WRITE,
-      rocksdb::WAL_FILE_SYNCED};
+      rocksdb::WAL_FILE_SYNCED, rocksdb::NUMBER_KEYS_READ, rocksdb::NUMBER_DB_SEEK};
 
   static std::size_t index_of(std::uint32_t ticker) {
     return static_cast<std::size_t>(std::ranges::find(kKept, ticker) - kKept.begin());

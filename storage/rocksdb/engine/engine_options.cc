@@ -85,6 +85,7 @@ rocksdb::DBOptions database_options(const RowsOptions& options, Engine& engine) 
   engine.watch = std::make_shared<EngineWatch>(engine.fatal);
   engine.cache = rocksdb::NewLRUCache(options.memory_bytes);
   engine.statistics = std::make_shared<EngineCounts>();
+  engine.cache_keeper = std::make_shared<CacheKeeper>(engine.cache, engine.statistics);
 
   rocksdb::DBOptions database;
   database.create_if_missing = false;
@@ -98,6 +99,7 @@ rocksdb::DBOptions database_options(const RowsOptions& options, Engine& engine) 
   database.info_log_level = rocksdb::InfoLogLevel::WARN_LEVEL;
   database.statistics = engine.statistics;
   database.listeners.push_back(engine.watch);
+  database.listeners.push_back(engine.cache_keeper);
   return database;
 }
 

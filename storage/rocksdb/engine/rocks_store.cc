@@ -27,12 +27,6 @@ namespace {
 constexpr std::uint64_t kTidyChangesLeast = 10'000;
 // The piece of a large payload takes about as much space as so many other rows.
 constexpr std::uint64_t kRowsPerPiece = 2'500;
-// The cache is in use if it has so many lookups between two calls of `tidy`.
-constexpr std::uint64_t kUsedCacheLookupsLeast = 100;
-// An unused cache of this size stays, so that rare reads of the same rows still find their blocks.
-constexpr std::size_t kUnusedCacheBytesMax = std::size_t{1} << 20U;
-// One call of `tidy` frees no more than this, because its thread also accepts clients.
-constexpr std::size_t kFreedCacheBytesMax = std::size_t{64} << 20U;
 // An idle memtable of this size stays, so that rare writes do not make a table each.
 constexpr std::uint64_t kIdleMemtableBytesMax = std::uint64_t{2} << 20U;
 // A batch of RocksDB begins with a sequence number and a count.
@@ -101,24 +95,6 @@ void flush_if_large(const Engine& engine) {
       begin_flush(engine, table);
     }
   }
-}
-
-// A start and the check of each new table fill the cache with blocks that may never be read again.
-void shrink_unused_cache(Engine& engine) {
-  const std::uint64_t lookups = engine.statistics->getTickerCount(rocksdb::BLOCK_CACHE_HIT) +
-                                engine.statistics->getTickerCount(rocksdb::BLOCK_CACHE_MISS);
-  if (lookups - std::exchange(engine.cache_lookups, lookups) >= kUsedCacheLookupsLeast) {
-    return;
-  }
-  rocksdb::Cache& cache = *engine.cache;
-  const std::size_t used = cache.GetUsage();
-  if (used <= cache.GetPinnedUsage() + kUnusedCacheBytesMax) {
-    return;
-  }
-  // A lower capacity evicts the oldest blocks. The limit is not strict, so no read fails meanwhile.
-  const std::size_t capacity = cache.GetCapacity();
-  cache.SetCapacity(used - std::min(used, kFreedCacheBytesMax));
-  cache.SetCapacity(capacity);
 }
 
 }  // namespace
@@ -197,7 +173,7 @@ Stats RocksStore::stats() const {
 
 void RocksStore::tidy(bool is_urgent) {
   reclaimer_->look();
-  shrink_unused_cache(*engine_);
+  engine_->cache_keeper->look();
   const std::uint64_t now = engine_->db->GetLatestSequenceNumber();
   if (std::exchange(seen_, now) != now && !is_urgent) {
     flushed_ = false;

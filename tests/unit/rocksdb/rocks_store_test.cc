@@ -286,6 +286,15 @@ TEST(RocksStore, frees_its_cache_only_while_it_is_hardly_read) {
   EXPECT_EQ(read_large_rows(rows.store(), 3), 0);
 }
 
+TEST(RocksStore, keeps_no_new_table_in_its_cache_while_it_is_not_read) {
+  Rows rows;
+  put_large_rows(rows.store());
+  rows.store().tidy();
+  const Stats flushed = after_tidy(rows.store());
+  EXPECT_LT(flushed.memtable_bytes, 100'000);
+  EXPECT_LT(flushed.block_cache_bytes, 1'000'000);
+}
+
 TEST(RocksStore, flushes_a_large_memtable_when_it_is_idle_and_has_space) {
   Rows rows;
   put_large_rows(rows.store());
