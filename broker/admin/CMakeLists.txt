@@ -4,7 +4,7 @@ add_room(admin
           agent/shard_answers.cc agent/trace_logs.cc agent/visits.cc
           api/api.cc api/arguments.cc api/call.cc api/continuation.cc api/openapi.cc api/route.cc
           api/shard_reader.cc
-          api/connectors/connector_changes.cc api/connectors/connector_routes.cc
+          api/masked_urls.cc api/connectors/connector_changes.cc api/connectors/connector_routes.cc
           api/connectors/letter.cc api/connectors/letter_queue.cc api/connectors/letter_routes.cc
           api/connectors/letter_sweep.cc api/connectors/requeues.cc api/connectors/survey.cc
           api/routes/access_routes.cc api/routes/client_routes.cc api/routes/explanation.cc
@@ -18,6 +18,7 @@ add_room(admin
           agent/questions.h agent/scans.h agent/stored_access.h agent/trace_logs.h agent/visits.h
           agent/shard_answers.h agent/shard_questions.h api/shard_reader.h
           api/api.h api/arguments.h api/call.h api/continuation.h api/openapi.h api/route.h
+          api/masked_urls.h
           api/connectors/connector_changes.h api/connectors/letter.h api/connectors/letter_queue.h
           api/connectors/letter_sweep.h api/connectors/requeues.h api/connectors/survey.h
           api/routes/explanation.h api/routes/lookup.h api/routes/publishing.h

@@ -3,6 +3,7 @@
 
 #include "broker/admin/api/connectors/connector_changes.h"
 #include "broker/admin/api/connectors/survey.h"
+#include "broker/admin/api/masked_urls.h"
 
 namespace godwit::admin {
 
@@ -52,18 +53,6 @@ Outcome<Page<ConnectorFacts>> list_connectors(const Call& call) {
     page.items.push_back(describe_connector(call, shards, seen));
   }
   return page;
-}
-
-// The path and the query of a URL may hold a key.
-std::string definition_with_masked_url(const std::string& definition) {
-  Json options = Json::parse(definition, nullptr, false);
-  if (!options.contains("url") || !options["url"].is_string()) {
-    return definition;
-  }
-  const auto url = options["url"].get<std::string>();
-  const std::size_t path = url.find_first_of("/?", url.find("://") + 3);
-  options["url"] = path == std::string::npos ? url : url.substr(0, path) + "/***";
-  return text_of(options);
 }
 
 Outcome<ConnectorDetails> show_connector(const Call& call) {

@@ -2,6 +2,7 @@
 // backups.
 #include "base/encoding/edge_ids.h"
 #include "broker/admin/api/call.h"
+#include "broker/admin/api/masked_urls.h"
 #include "broker/admin/api/shard_reader.h"
 #include "broker/admin/cluster_page.h"
 
@@ -92,16 +93,6 @@ Outcome<Page<AlarmFacts>> list_alarms(const Call& call) {
     page.items.insert(page.items.end(), node.alarms.begin(), node.alarms.end());
   }
   return page;
-}
-
-// The URL of a connector may hold a key. Each option has one line.
-std::string configuration_with_masked_urls(std::string toml) {
-  constexpr std::string_view kUrlLine = "\nurl = ";
-  for (auto at = toml.find(kUrlLine); at != std::string::npos; at = toml.find(kUrlLine, at)) {
-    at += kUrlLine.size();
-    toml.replace(at, toml.find('\n', at) - at, R"("***")");
-  }
-  return toml;
 }
 
 Outcome<Configuration> show_configuration(const Call& call) {
