@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <thread>
 #include <utility>
 
 #include "broker/connector/checks.h"
@@ -10,6 +11,21 @@
 namespace godwit::bridge {
 
 using connector::Fault;
+
+namespace {
+
+// A remote broker that is behind sends its PUBACKs one by one. Each would wake this thread and then
+// a front, so the bridge lets them gather, for less time than the broker needs for its messages.
+void let_answers_gather(std::size_t in_flight) {
+  constexpr std::size_t kInFlightLeast = 64;
+  constexpr std::size_t kCountedMax = 1'000;
+  constexpr std::chrono::microseconds kForEach(2);
+  if (in_flight >= kInFlightLeast) {
+    std::this_thread::sleep_for(kForEach * std::min(in_flight, kCountedMax));
+  }
+}
+
+}  // namespace
 
 Connection::Connection(const Remote& remote, mqtt::ProtocolVersion version, connector::Port& port,
                        Outbound& outbound)
@@ -81,6 +97,9 @@ void Connection::exchange() {
     inbound_.advance(client_, now_);
     const bool has_more = outbound_.send(client_, now_);
     flush();
+    if (!has_more && !socket_.has_output() && !inbound_.owes_answers()) {
+      let_answers_gather(outbound_.in_flight());
+    }
     turn(has_more && !socket_.has_output() ? now_ : outbound_.deadline());
   }
 }

@@ -35,6 +35,7 @@ class Outbound {
   [[nodiscard]] bool ended(Cause cause, connector::Fault& fault);
 
   [[nodiscard]] Instant deadline() const;
+  [[nodiscard]] std::size_t in_flight() const { return flights_.size(); }
   [[nodiscard]] connector::Fault overdue() const;
 
  private:
