@@ -47,9 +47,9 @@ def figure(broker: Broker, name: str, what: str) -> float | None:
         return None
 
 
-def start_godwit(stack: Stack, kind: str = "", **connectors: dict[str, Any]) -> Broker:
+def start_godwit(stack: Stack, kind: str = "", config: str = "", **connectors: dict[str, Any]) -> Broker:
     """Each connector takes the topics below its name."""
-    config = "".join(connector(name, kind, out=[f"{name}/#"], **options) for name, options in connectors.items())
+    config += "".join(connector(name, kind, out=[f"{name}/#"], **options) for name, options in connectors.items())
     broker = Broker(config=config, flags=["--allow-anonymous"])
     stack.callback(broker.remove)
     os.chmod(broker.write("password", PASSWORD), 0o600)
@@ -113,9 +113,19 @@ def judge(text: str, is_met: bool) -> None:
 def bridge(stack: Stack, options: argparse.Namespace) -> None:
     """Ten publishers, with 100 messages of QoS 1 and 64 bytes under way each, reach ten subscribers of a far
     Mosquitto through a bridge. Godwit syncs each message to disk; Mosquitto has no persistence."""
-    _, far = start_mosquitto(stack, 2000)
-    broker = start_godwit(stack, "mqtt", bench={"url": f"mqtt://{HOST}:{far}"})
-    sources = {"Godwit": (broker.process.pid, broker.port)}
+    compare_bridges(stack, options, start_mosquitto(stack, 2000)[1])
+
+
+def fast_bridge(stack: Stack, options: argparse.Namespace) -> None:
+    """A far Mosquitto limits both bridges. So here the far broker is a Godwit with a Receive Maximum of 2,000."""
+    compare_bridges(stack, options, start_godwit(stack, config="[limits]\nreceive_maximum = 2000\n").port)
+
+
+def compare_bridges(stack: Stack, options: argparse.Namespace, far: int) -> None:
+    sources = {}
+    for protocol in ("5.0", "3.1.1"):
+        broker = start_godwit(stack, "mqtt", bench={"url": f"mqtt://{HOST}:{far}", "protocol": protocol})
+        sources[f"Godwit, MQTT {protocol}"] = (broker.process.pid, broker.port)
     for in_flight in (20, 2000):
         with RawClient(far) as watcher:
             watcher.connect()
@@ -129,9 +139,10 @@ def bridge(stack: Stack, options: argparse.Namespace) -> None:
         result = load(options, pid=pid, port=port, subscriber_port=far, window=100)
         return result["delivered_per_s"], result["broker_cpu_us_per_delivery"]
 
-    ours, *theirs = compare(options, {name: lambda source=source: carry(*source) for name, source in sources.items()},
-                            "Messages a second", "CPU of the bridging broker, µs a message")
-    judge(f"{ours / max(theirs):.2f} times the faster Mosquitto; the target is at least 1", ours >= max(theirs))
+    ours, older, *theirs = compare(options, {name: lambda source=source: carry(*source) for name, source in sources.items()},
+                                   "Messages a second", "CPU of the bridging broker, µs a message")
+    judge(f"{ours / max(theirs):.2f} times the faster Mosquitto, which speaks 3.1.1 ({older / max(theirs):.2f} with that "
+          "version); the target is at least 1", ours >= max(theirs))
 
 
 def postgresql(stack: Stack, options: argparse.Namespace) -> None:
@@ -185,14 +196,14 @@ def backlog(stack: Stack, options: argparse.Namespace) -> None:
     before = procfs.rss_bytes(pids)
     procfs.forget_peak(pids)
     fill(broker, "stuck", options.backlog)
-    time.sleep(2 * SETTLE_SECONDS)
-    added = (procfs.rss_bytes(pids) - before) / 1e6
-    print(f"The node began with {before / 1e6:.1f} MB, and had at most {procfs.peak_rss_bytes(pids) / 1e6:.1f} MB.")
-    text = f"{options.backlog:,} messages add {added:.1f} MB after {2 * SETTLE_SECONDS} s"
-    if options.backlog == 1_000_000:
-        judge(f"{text}; the target is at most 30", added <= 30)
-    else:
-        print(f"\n{text}; the target is judged only for a million.")
+    filled = time.monotonic()
+    added = {"at the peak": procfs.peak_rss_bytes(pids) - before}
+    for seconds in (2 * SETTLE_SECONDS, 60):
+        time.sleep(filled + seconds - time.monotonic())
+        added[f"after {seconds} s"] = procfs.rss_bytes(pids) - before
+    print(f"The node began with {before / 1e6:.1f} MB.")
+    for when, size in added.items():
+        judge(f"{options.backlog:,} messages add {size / 1e6:.1f} MB {when}; the target is at most 30 for a million", size <= 30e6)
 
 
 def hanging(stack: Stack, options: argparse.Namespace) -> None:
@@ -234,7 +245,7 @@ def idle(stack: Stack, options: argparse.Namespace) -> None:
         print("\nThe target is not judged without --earlier.")
 
 
-PARTS = {part.__name__: part for part in (bridge, postgresql, backlog, hanging, idle)}
+PARTS = {part.__name__: part for part in (bridge, fast_bridge, postgresql, backlog, hanging, idle)}
 
 
 def main() -> None:
