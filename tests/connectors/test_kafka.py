@@ -198,13 +198,15 @@ class Faults(MockTest):
 
     def test_refused_reads_and_commits_are_faults(self):
         self.cluster.fail_next(kafka.OFFSET_FETCH, kafka.GROUP_DENIED)
-        self.cluster.fail_next(kafka.FETCH, kafka.TOPIC_DENIED)
         self.cluster.fail_next(kafka.OFFSET_COMMIT, kafka.UNKNOWN_MEMBER)
         self.target.send(numbered([0]))
         self.start(self.receiving())
-        for text in ("Group authorization failed", "Topic authorization failed", "a group of its own"):
+        for text in ("Group authorization failed", "a group of its own"):
             self.godwit.wait_for_error(NAME, text)
         self.godwit.wait(lambda: self.godwit.figure(NAME, "received_total") >= 2, "the record to come again")
+        # An attempt that has failed may still fetch once, so this error comes only now.
+        self.cluster.fail_next(kafka.FETCH, kafka.TOPIC_DENIED)
+        self.godwit.wait_for_error(NAME, "Topic authorization failed")
 
 
 class Kills(KillsOut, KillsIn, KafkaTest):
