@@ -34,7 +34,8 @@ class Port {
   // Serves the broker's side, and waits until that has news, one of `others` is ready (as by poll),
   // or `until`. If it returns false, the attempt must close its connection and return at once.
   // An attempt should not block elsewhere, because a stopping node waits for it.
-  [[nodiscard]] virtual bool wait(Instant until, std::span<pollfd> others = {}) = 0;
+  [[nodiscard]] virtual bool wait(Instant until, std::span<pollfd> others) = 0;
+  [[nodiscard]] bool wait(Instant until) { return wait(until, {}); }
   // A library that does its own waiting includes these, and then calls `wait(now())`.
   struct Awaited {
     std::span<pollfd> descriptors;

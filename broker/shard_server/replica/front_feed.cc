@@ -12,11 +12,12 @@ namespace godwit::shard_server {
 void for_each_route_of(shard::Shard& shard, const std::function<void(const RouteTold&)>& visit) {
   shard.sessions().for_each([&](const shard::DurableSession& session) {
     for (const records::Subscribe::One& one : shard.sessions().subscriptions(session)) {
-      if (shard::brings_messages(one)) {
-        visit({shard.id(), session.row.tenant, one.filter, true});
-        if (shard::is_announced(session, one.filter)) {
-          visit({shard.id(), routing::full_queues_of(session.row.tenant), one.filter, true});
-        }
+      if (!shard::brings_messages(one)) {
+        continue;
+      }
+      visit({shard.id(), session.row.tenant, one.filter, true});
+      if (shard::is_announced(session, one.filter)) {
+        visit({shard.id(), routing::full_queues_of(session.row.tenant), one.filter, true});
       }
     }
   });

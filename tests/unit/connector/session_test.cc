@@ -18,7 +18,7 @@ using testing::IsEmpty;
 
 // The test acts as the front of a resumed session.
 class ConnectorSession : public testing::Test, private Clock {
- protected:
+ public:
   ConnectorSession() {
     session.client().watch([this](mqtt::Sender sender, ByteView packet) {
       if (sender == mqtt::Sender::kClient) {

@@ -118,16 +118,19 @@ std::optional<std::string_view> Statement::objection_to(const connector::Outgoin
 
 void Statement::execute(Batch batch) {
   std::string scratch;
+  const auto values_of = [&](Batch rows) {
+    Values values;
+    for (const connector::Outgoing* message : rows) {
+      for (const Parameter& parameter : parameters_) {
+        values.add(connector::value_of(parameter.field, *message, scratch), parameter.is_bytea);
+      }
+    }
+    return values;
+  };
   for (const std::size_t rows : row_counts_) {
     const std::string name = statement_name(rows);
     for (; batch.size() >= rows; batch = batch.subspan(rows)) {
-      Values values;
-      for (const connector::Outgoing* message : batch.first(rows)) {
-        for (const Parameter& parameter : parameters_) {
-          values.add(connector::value_of(parameter.field, *message, scratch), parameter.is_bytea);
-        }
-      }
-      connection_.execute(name, values);
+      connection_.execute(name, values_of(batch.first(rows)));
     }
   }
 }

@@ -106,11 +106,12 @@ Outcome carry(std::list<Connection>& connections, const Directions& directions, 
     awaited.clear();
     Instant until = kNever;
     for (Connection& connection : connections) {
-      if (auto outcome = connection.turn(); !outcome) {
-        if (connections.size() > 1) {
-          wind_down(&connection == &connections.front() ? connections.back() : connections.front(),
-                    port);
-        }
+      auto outcome = connection.turn();
+      if (!outcome && connections.size() > 1) {
+        wind_down(&connection == &connections.front() ? connections.back() : connections.front(),
+                  port);
+      }
+      if (!outcome) {
         return outcome;
       }
       awaited.push_back(connection.awaited());
