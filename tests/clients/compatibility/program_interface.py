@@ -287,7 +287,8 @@ def ask():
         found = {
             "commands": commands,
             "exit_codes": codes,
-            "files": {path.name for path in node.folder.iterdir()},
+            # The mark of a starting connector lasts only seconds.
+            "files": {path.name for path in node.folder.iterdir() if path.suffix != ".starting"},
             "http": routes,
             "json": json_names | more_names | event_names | printed_messages(cluster.ports["tcp"][0]),
             "metrics": metrics_of_all(cluster),
