@@ -70,6 +70,17 @@ class OneNode(Letters, SteeredNode):
         self.begin_with_meters("dead_messages_max = 606\n")
         self.check_a_choice(self.admin)
 
+    def test_only_a_lost_letter_raises_an_alarm(self):
+        self.begin_with_meters("dead_messages_max = 2\n")
+        self.lose("meter-a", numbers(2))
+        self.ctl("dead", "retry")
+        self.define()
+        self.ctl("connectors", "remove", "hook")
+        self.assertEqual(self.godwit.events("connector_alarm"), [])
+        self.admin.publish("meter-a", "third")
+        self.ctl("queues", "clear", "meter-a")
+        self.wait(lambda: self.godwit.events("connector_alarm", connector="$dead"), "the alarm")
+
     def test_pages_lead_through_letters_on_disk_and_in_memory(self):
         self.begin_with_meters()
         self.lose("meter-a", numbers(400))

@@ -12,6 +12,11 @@ const runner::Task* ConnectorSlot::task() const {
 void ConnectorSlot::follow(Facts facts, const std::function<void()>& ended) {
   // If another node has taken the session, this one learns meanwhile that it no longer leads.
   constexpr Duration kAfterLoss = std::chrono::seconds(1);
+  // `remove` takes the definition away first, and the queue within this time.
+  constexpr Duration kRemoval = std::chrono::seconds(30);
+  if (facts_.planned && facts_.planned->source == "api" && !facts.planned) {
+    quiet_until_ = node_.clock.now() + kRemoval;
+  }
   facts_ = std::move(facts);
   skipped_ = skipped_next_;
   const runner::Task* wanted = task();
@@ -33,7 +38,9 @@ void ConnectorSlot::follow(Facts facts, const std::function<void()>& ended) {
       !(facts_.queue && set_up_ == *wanted)) {
     runner_ = std::make_unique<runner::Runner>(node_, *wanted, *board_, ended);
   }
-  raise_alarm();
+  if (node_.clock.now() >= quiet_until_) {
+    raise_alarm();
+  }
 }
 
 void ConnectorSlot::stop() {

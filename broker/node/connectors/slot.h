@@ -47,6 +47,7 @@ class ConnectorSlot {
   std::string alarm_;                   // This one was logged last.
   std::optional<runner::Task> set_up_;  // The queue of dead letters has these limits.
   Instant not_before_;
+  Instant quiet_until_;
   std::unique_ptr<runner::Board> board_ = std::make_unique<runner::Board>();
   std::unique_ptr<runner::Runner> runner_;
 };

@@ -10,11 +10,13 @@ namespace {
 connector::QueueCounts counts_of(const shard::DurableSession& session, shard::Shard& shard,
                                  records::ShardTime now) {
   const records::ShardTime oldest = shard::Directory(shard, now).oldest_time(session).value_or(now);
+  // A retry purges letters, so their queue loses only those for which it has no room.
+  const bool has_letters = session.row.client_id == mqtt::kDeadLetterSession;
   return {.taken = session.row.next_sequence.value() - 1,
           .waiting = session.queue.size() + session.window.size(),
           .rejected = session.row.rejected,
           .dead_lettered = session.row.dead_lettered,
-          .dropped = session.row.dropped,
+          .dropped = has_letters ? session.row.dropped_messages : session.row.dropped,
           .waiting_bytes = session.row.queued_bytes + session.window_bytes,
           .oldest_age_seconds = session::whole_seconds(now - std::min(oldest, now))};
 }

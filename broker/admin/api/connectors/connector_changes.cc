@@ -223,8 +223,10 @@ Outcome<Done> set_connector(const Call& call) {
   if (!seen) {
     return fail(seen.error());
   }
-  return Done{fmt::format("The definition is in force. The connector is {} at node {}.",
-                          seen->status.state, seen->node)};
+  const connector::Status& status = seen->status;
+  const bool fails = status.state == "blocked" || status.state == "retrying";
+  return Done{fmt::format("The definition is in force. The connector is {} at node {}{}",
+                          status.state, seen->node, fails ? ": " + status.last_error : ".")};
 }
 
 Outcome<Done> pause_connector(const Call& call) {

@@ -82,7 +82,9 @@ Outcome<Done> test_connector(const Call& call) {
   if (const auto& fault = gathered.replies.front().second) {
     return problem(kRefused, fmt::format("The test has failed at node {}: {}", node, *fault));
   }
-  return Done{fmt::format("Node {} reaches the target. No message was sent.", node)};
+  return Done{fmt::format(
+      "Node {} reaches the target. No message was sent{}.", node,
+      seen->status.kind == "webhook" ? ", so path, login and signature are not checked" : "")};
 }
 
 }  // namespace
