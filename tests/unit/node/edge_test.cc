@@ -62,7 +62,8 @@ TEST_F(EdgeNode, refuses_publishes_while_the_disks_of_the_cluster_are_full) {
 }
 
 TEST_F(EdgeNode, is_not_ready_before_the_stored_access_is_in_force) {
-  NodeOperations operations({}, [] { return NodeOperations::Health{.awaits_access = true}; }, {});
+  NodeOperations operations({}, [] { return NodeOperations::Health{.awaits_access = true}; }, {},
+                            {});
   operations.set_phase(NodeOperations::Phase::kReady);
   EXPECT_EQ(operations.readiness(), admin::Readiness::kOutlines);
 }

@@ -18,7 +18,8 @@ class NodeOperationsTest : public testing::Test {
   }
 
   NodeOperations::Health health_;
-  NodeOperations operations_{{}, [this] { return health_; }, [] { return admin::ClusterFacts(); }};
+  NodeOperations operations_{
+      {}, [this] { return health_; }, [] { return admin::ClusterFacts(); }, {}};
 };
 
 TEST_F(NodeOperationsTest, is_ready_between_start_and_stop_and_says_why_not) {
