@@ -265,6 +265,19 @@ std::string_view original_of(std::string_view letter) {
   return slash == std::string_view::npos ? std::string_view() : letter.substr(slash + 1);
 }
 
+// Only the broker writes dead letters, and a reader needs the right to the original topic too.
+template <class Rules>
+[[gnu::noinline]] bool judge(const Rules& rules, const Subject& subject, Action action,
+                             mqtt::TopicName topic) {
+  bool is_allowed = rules_allow(rules, subject, action, topic);
+  if (topic.begins_with_dollar() && topic.text().starts_with(mqtt::kDeadPrefix)) [[unlikely]] {
+    const auto original = mqtt::TopicName::from_checked(original_of(topic.text()));
+    is_allowed = is_allowed && action == Action::kSubscribe &&
+                 (original.empty() || rules_allow(rules, subject, action, original));
+  }
+  return is_allowed || is_connector(subject);
+}
+
 }  // namespace
 
 Policy::Policy(std::shared_ptr<const Rules> rules) : rules_(std::move(rules)) {}
@@ -311,15 +324,9 @@ std::optional<std::string> Policy::deciding_rule(const Subject& subject, Action 
 
 bool Policy::allows_all() const { return rules_->everything_allowed; }
 
-// Only the broker writes dead letters, and a reader needs the right to the original topic too.
 bool Policy::authorize(const Subject& subject, Action action, mqtt::TopicName topic) const {
-  bool is_allowed = rules_allow(*rules_, subject, action, topic);
-  if (topic.begins_with_dollar() && topic.text().starts_with(mqtt::kDeadPrefix)) [[unlikely]] {
-    const auto original = mqtt::TopicName::from_checked(original_of(topic.text()));
-    is_allowed = is_allowed && action == Action::kSubscribe &&
-                 (original.empty() || rules_allow(*rules_, subject, action, original));
-  }
-  return is_allowed || is_connector(subject);
+  return (rules_->everything_allowed && !topic.begins_with_dollar()) ||
+         judge(*rules_, subject, action, topic);
 }
 
 FilterAccess Policy::authorize_filter(const Subject& subject, mqtt::TopicFilter filter) const {
