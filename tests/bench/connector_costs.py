@@ -82,7 +82,8 @@ def load(options: argparse.Namespace, **flags: object) -> dict[str, float]:
     generator = options.load or programs.find_own("godwit_load", pathlib.Path(program()))
     result = json.loads(subprocess.check_output([generator, *words]))
     if not result["delivered"] or any(result[name] for name in LOAD_FAULTS):
-        sys.exit(f"the load has found a fault: {result}")
+        broker = os.readlink(f"/proc/{flags['pid']}/exe") if "pid" in flags else program()
+        sys.exit(f"the load has found a fault behind {broker}: {result}")
     return result
 
 
@@ -111,14 +112,20 @@ def judge(text: str, is_met: bool) -> None:
 
 
 def bridge(stack: Stack, options: argparse.Namespace) -> None:
-    """Ten publishers, with 100 messages of QoS 1 and 64 bytes under way each, reach ten subscribers of a far
+    """Ten publishers, with 100 messages of QoS 1 and 63 bytes under way each, reach ten subscribers of a far
     Mosquitto through a bridge. Godwit syncs each message to disk; Mosquitto has no persistence."""
     compare_bridges(stack, options, start_mosquitto(stack, 2000)[1])
 
 
 def fast_bridge(stack: Stack, options: argparse.Namespace) -> None:
     """A far Mosquitto limits both bridges. So here the far broker is a Godwit with a Receive Maximum of 2,000."""
-    compare_bridges(stack, options, start_godwit(stack, config="[limits]\nreceive_maximum = 2000\n").port)
+    far = start_godwit(stack, config="[limits]\nreceive_maximum = 2000\n")
+    try:
+        compare_bridges(stack, options, far.port)
+    except SystemExit:
+        names = ("publish_received", "publish_sent", "messages_dropped")
+        print("The far broker counts", {name: far.metric(f"godwit_{name}_total") for name in names})
+        raise
 
 
 def compare_bridges(stack: Stack, options: argparse.Namespace, far: int) -> None:
@@ -190,7 +197,7 @@ def start_with_hanging_target(stack: Stack) -> tuple[Broker, Webhook]:
 
 
 def backlog(stack: Stack, options: argparse.Namespace) -> None:
-    """Messages of 64 bytes wait for a webhook that hangs. Memory is the resident set of a new node."""
+    """Messages of 63 bytes wait for a webhook that hangs. Memory is the resident set of a new node."""
     broker, _ = start_with_hanging_target(stack)
     pids = [broker.process.pid]
     before = procfs.rss_bytes(pids)
