@@ -87,7 +87,7 @@ struct Front::Parts {
   // Deliveries alone never reach this limit, so a slow subscriber's acks and pings are still read.
   [[nodiscard]] bool output_is_full(const Connection& connection) const {
     // A connector stops reading while it sends a large message, so both sides would wait for ever.
-    // Its windows bound its output.
+    // A connector's write buffer is bounded by its limits on messages in flight instead.
     return connection.write_buffer.size() >=
                settings.limits.write_buffer_max + settings.limits.codec.maximum_packet_size &&
            !connection.is_connector;

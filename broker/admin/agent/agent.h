@@ -48,7 +48,7 @@ class Agent {
   [[nodiscard]] Host& host() { return host_; }
   [[nodiscard]] Visits& visits() { return visits_; }
   [[nodiscard]] std::string own_name() const;
-  // Whoever takes dead letters out of their queue holds this mutex.
+  // This mutex lets only one request at a time retry or clear dead letters.
   [[nodiscard]] std::mutex& letters_mutex() { return letters_mutex_; }
 
  private:

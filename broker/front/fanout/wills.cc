@@ -16,7 +16,7 @@ PublishSource source_of(const records::MessageRecord& will, Instant now) {
           .received = now};
 }
 
-// Nobody can refuse a will, so it enters a full queue while the disk has its reserve.
+// A will has no publisher to refuse, so it enters a full queue unless disk space is low.
 bool has_no_room(const records::MessageRecord& will, const FrontSettings& settings) {
   const ShardSettings& shards = settings.shards;
   return will.qos != mqtt::Qos::kAtMostOnce && shards.space_is_low != nullptr &&

@@ -12,8 +12,8 @@ inline constexpr std::string_view kConnectorPrefix = "$connector/";
 // A dead letter has the topic $dead/REASON/TOPIC, and waits in the queue of kDeadLetterSession.
 inline constexpr std::string_view kDeadPrefix = "$dead/";
 inline constexpr std::string_view kDeadLetterSession = "$connector/$dead";
-// Its last three user properties are these: the client id of the session, the milliseconds since
-// 1970, and a sentence that may be empty. Earlier ones of the same names are the publisher's.
+// A dead letter ends with three user properties: the session's client id, the milliseconds since
+// 1970, and an error text that may be empty. Earlier properties are the publisher's.
 inline constexpr std::string_view kDeadSessionProperty = "godwit-dead-session";
 inline constexpr std::string_view kDeadTimeProperty = "godwit-dead-time";
 inline constexpr std::string_view kDeadErrorProperty = "godwit-dead-error";

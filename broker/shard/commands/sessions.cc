@@ -314,7 +314,7 @@ void Shard::operator()(const records::Purge& purge) {
     delivery_.purge(*session, purge);
   } else if (session->row.epoch == purge.by.epoch && !session->connected() &&
              session->row.formers.empty()) {
-    // Whoever removes a connector wants to discard its backlog.
+    // The backlog of a removed connector is discarded without dead letters.
     if (session->is_connector()) {
       session->row.dead_letters = false;
     }

@@ -41,7 +41,7 @@ void CacheKeeper::OnCompactionCompleted(rocksdb::DB* /*db*/,
 }
 
 void CacheKeeper::free_if_unused() {
-  // Nobody waits for a compaction's thread, which has a low priority.
+  // The lock is only tried, because a compaction thread of low priority may hold it.
   const std::unique_lock lock(mutex_, std::try_to_lock);
   if (!lock || was_used_ || reads() >= reads_before_ + kUsedCacheReadsLeast) {
     return;

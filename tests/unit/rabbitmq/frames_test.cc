@@ -7,7 +7,7 @@
 namespace godwit::rabbitmq {
 namespace {
 
-// Its table has `depth` arrays inside each other, and then the header b = true.
+// The returned content header has a table with `depth` nested arrays, followed by b = true.
 Bytes header_with_nested_arrays(std::size_t depth) {
   Bytes header(12);
   put_big_endian(header, AMQP_BASIC_HEADERS_FLAG, 2);

@@ -13,7 +13,7 @@ ConnectorSurvey survey_connectors(const Call& call) {
     for (connector::Status& status : statuses) {
       Sighting& seen = survey.connectors[status.name];
       seen.sources.insert(status.source);
-      // Of two owners during a change of the leader, the one that has seen more is the later.
+      // Two nodes may claim a connector while the leader changes. The higher `taken` is newer.
       if (seen.node.empty() || std::pair(status.is_owner, status.taken) >
                                    std::pair(seen.status.is_owner, seen.status.taken)) {
         seen.status = std::move(status);
