@@ -60,6 +60,12 @@ foreach(
   broker/connector/kinds/kafka
   broker/connector/kinds/rabbitmq
   broker/connector/runner
+  broker/login
+  broker/login/kinds/fetch
+  broker/login/kinds/jwt
+  broker/login/kinds/http
+  broker/login/kinds/postgresql
+  broker/login/chain
   broker/admin
   broker/session/tracing/otlp
   cluster/raft

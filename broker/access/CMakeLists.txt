@@ -1,12 +1,12 @@
 add_room(access
-  SOURCES address_range.cc bans.cc secret_bytes.cc
+  SOURCES address_range.cc bans.cc grant.cc permission.cc secret_bytes.cc
           authentication/authentication_methods.cc authentication/authenticator.cc
           authentication/logins.cc authentication/scram_sha256.cc
           passwords/mosquitto_hash.cc passwords/password_edit.cc passwords/password_file.cc
           passwords/password_line.cc passwords/scram_message.cc passwords/scram_verifier.cc
           passwords/stand_ins.cc
           rules/policy.cc rules/rule.cc rules/rule_parser.cc
-  HEADERS address_range.h bans.h lines.h principal.h secret_bytes.h sha256.h
+  HEADERS address_range.h bans.h grant.h lines.h permission.h principal.h secret_bytes.h sha256.h
           authentication/authentication.h authentication/authentication_methods.h
           authentication/authenticator.h authentication/authenticators.h
           authentication/login_cache.h authentication/logins.h authentication/scram_sha256.h

@@ -44,6 +44,12 @@ class Lines {
   return {std::move(text)};
 }
 
+[[nodiscard]] inline std::string in_quotes(std::string_view text) {
+  constexpr std::size_t kShownBytesMax = 200;
+  return "\"" + std::string(text.substr(0, kShownBytesMax)) +
+         (text.size() > kShownBytesMax ? "…\"" : "\"");
+}
+
 // Appends the likely cause to the error text for a refused line, if it has an unusual character.
 [[nodiscard]] inline std::string with_odd_character(std::string sentence, std::string_view line) {
   if (const std::string_view odd = odd_character_in(line); !odd.empty()) {

@@ -5,6 +5,7 @@
 
 #include "base/containers/compact_text.h"
 #include "base/ids.h"
+#include "broker/access/grant.h"
 
 namespace godwit::access {
 
@@ -13,9 +14,14 @@ namespace godwit::access {
 struct Principal {
   TenantId tenant;
   CompactText user_name;  // Empty exactly if anonymous.
+  Grant grant = {};
 
   [[nodiscard]] bool anonymous() const { return user_name.empty(); }
-  friend bool operator==(const Principal&, const Principal&) = default;
+  // Equality decides who owns a session. It ignores the grant, so a renewed token keeps the
+  // session.
+  friend bool operator==(const Principal& a, const Principal& b) {
+    return a.tenant == b.tenant && a.user_name == b.user_name;
+  }
 };
 
 // A subject makes a request: it is a principal with its client id. It is borrowed for one call.

@@ -13,6 +13,7 @@
 #include "base/time.h"
 #include "broker/connector/definition.h"
 #include "broker/front/common/queue_rules.h"
+#include "broker/login/definition.h"
 #include "broker/net/accept/placement.h"
 #include "broker/net/layers/tls/tls_settings.h"
 #include "broker/routing/retained/retained_store.h"
@@ -67,6 +68,7 @@ struct ListenerConfig {
   WebSocketConfig websocket = {};
   std::string door_origins = {};  // Separated by blanks. Empty allows no foreign origin.
   bool verify_addresses = true;   // Plain CoAP asks for the Echo option.
+  std::string name = {};          // Empty: the listener is named after its kind, such as "tls".
 };
 
 // The default plain listener exists only if no source of settings names a listener for MQTT.
@@ -130,6 +132,7 @@ struct AccessConfig {
   std::string rules_file;  // Empty: see docs/operations/access.md.
   std::uint16_t authentication_threads = 1;
   std::string first_user = {};  // This secret is NAME:PASSWORD, or empty.
+  std::vector<login::Definition> authenticators = {};
 };
 
 enum class LogFormat : std::uint8_t { kLogfmt, kJson };

@@ -93,4 +93,17 @@ inline constexpr std::array kListenerKinds = {
                  .gateway = gateway::GatewayId::kAmqp},
 };
 
+// Returns the name of each listener, by its number. One without a name has that of its section,
+// such as "tls". Several listeners may have the same name.
+[[nodiscard]] inline std::vector<std::string> listener_names(const ListenersConfig& listeners) {
+  std::vector<std::string> names;
+  for (const ListenerKind& kind : kListenerKinds) {
+    for (const ListenerConfig& listener : listeners.*kind.list) {
+      names.emplace_back(listener.name.empty() ? kind.section.substr(kind.section.find('.') + 1)
+                                               : std::string_view(listener.name));
+    }
+  }
+  return names;
+}
+
 }  // namespace godwit::config

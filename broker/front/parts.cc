@@ -77,6 +77,7 @@ Front::Parts::Parts(const FrontSettings& its_settings,
 Connection& Front::Parts::add_connection(PeerInfo peer, Instant now) {
   Connection& connection = connections.add(now);
   connection.address = std::move(peer.address);
+  connection.listener = peer.listener_number;
   connection.is_connector = peer.kind == PeerKind::kConnector;
   connection.answered_early = peer.answered_early && !connection.is_connector;
   connection.is_local = peer.kind == PeerKind::kLocalClient;

@@ -11,6 +11,7 @@
 #include <variant>
 
 #include "base/bytes.h"
+#include "base/time.h"
 #include "broker/access/principal.h"
 #include "broker/access/secret_bytes.h"
 
@@ -43,6 +44,12 @@ class AuthenticationExchange {
   [[nodiscard]] virtual ExchangeAnswer step(ByteView data) = 0;
 };
 
+// Says where a client comes from.
+struct Origin {
+  std::string address = {};    // Such as "192.0.2.7:40312".
+  std::uint16_t listener = 0;  // This is a position in config::listener_names.
+};
+
 // Holds the credentials of a CONNECT without an Authentication Method. The struct owns its data,
 // because it travels to another thread. Its destructor wipes the password.
 struct Credentials {
@@ -52,6 +59,7 @@ struct Credentials {
   // A client certificate has proven this name, on a listener that takes names from certificates. It
   // is empty otherwise.
   std::string certificate_name = {};
+  Origin origin = {};
 };
 
 // Holds the data of an AUTH packet, or of a CONNECT with an Authentication Method.
@@ -59,9 +67,17 @@ struct ExchangeStep {
   std::string method;
   Bytes data;
   std::unique_ptr<AuthenticationExchange> exchange = nullptr;  // Null begins a new exchange.
+  std::string client_id = {};
+  Origin origin = {};
 };
 
 using AuthenticationQuestion = std::variant<Credentials, ExchangeStep>;
+
+// A login by a token or a service may have an end.
+struct LoginEnd {
+  std::uint64_t milliseconds_since_1970 = 0;  // This is the end as it was given; 0 means none.
+  Instant disconnect_at = kNever;             // The connection ends then, with 0xA0.
+};
 
 struct AuthenticationResult {
   AuthenticationVerdict verdict = AuthenticationVerdict::kNotAuthorized;
@@ -69,6 +85,9 @@ struct AuthenticationResult {
   // Only enhanced authentication uses these fields.
   Bytes data = {};                                             // Data for the client.
   std::unique_ptr<AuthenticationExchange> exchange = nullptr;  // Set if the exchange continues.
+
+  LoginEnd end = {};
+  std::string cause = {};  // It may say for the log why the client is refused. It has no secret.
 };
 
 }  // namespace godwit::access

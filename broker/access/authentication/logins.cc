@@ -10,7 +10,8 @@ bool can_log_in(const SessionOwner& owner, const PasswordAuthenticator& password
   if (owner.is_name_ignored) {
     return passwords.ignores_names();
   }
-  if (owner.user_name == mqtt::kConnectorUser || passwords.knows(owner.user_name)) {
+  if (owner.has_grant || owner.user_name == mqtt::kConnectorUser ||
+      passwords.knows(owner.user_name)) {
     return true;
   }
   if (owner.user_name.empty() || certificates == CertificateNames::kNowhere) {

@@ -19,6 +19,7 @@ struct SessionOwner {
   std::optional<bool> by_certificate;
   // The owner is anonymous only because the broker ignored the name that its client sent.
   bool is_name_ignored = false;
+  bool has_grant = false;  // An authenticator has accepted the owner, who so never counts as gone.
 };
 
 // Fronts and shards use this port to ask about the users that are configured now.

@@ -71,7 +71,7 @@ class Concerned {
       }
       const Rule& rule = rules_.rules[first->front()];
       *first = first->subspan(1);
-      if (rule.concerns(action_) && rule.concerns(subject_)) {
+      if (rule.is_about(action_) && rule.concerns(subject_)) {
         return &rule;
       }
     }
@@ -109,10 +109,10 @@ Pattern pattern_of(mqtt::TopicFilter filter) {
 }
 
 // Returns nothing if the rule can match no topic for this subject.
-std::optional<Pattern> pattern_of(const Rule& rule, const Subject& subject) {
+std::optional<Pattern> pattern_of(const Permission& rule, const Subject& subject) {
   Pattern pattern(rule.pattern.size());
   for (std::size_t i = 0; i < pattern.size(); ++i) {
-    if (!resolve(rule.pattern[i], i, subject, pattern[i])) {
+    if (!resolve(rule, i, subject, pattern[i])) {
       return std::nullopt;
     }
   }
@@ -184,6 +184,21 @@ Lengths common_lengths(const Pattern& a, const Pattern& b, std::size_t longest) 
   return lengths;
 }
 
+// Returns the pattern of the topics that both patterns match, or nothing if there are none.
+std::optional<Pattern> intersection(const Pattern& a, const Pattern& b) {
+  const Lengths lengths = common_lengths(a, b, std::max(a.size(), b.size()));
+  if (std::string topic; lengths.from > lengths.to || !represent(a, b, lengths.to, topic)) {
+    return std::nullopt;
+  }
+  Pattern both;
+  for (std::size_t i = 0; i < lengths.to; ++i) {
+    // The kinds are ordered from narrow to wide.
+    both.push_back(std::ranges::min(a[std::min(i, a.size() - 1)], b[std::min(i, b.size() - 1)], {},
+                                    &ResolvedLevel::kind));
+  }
+  return both;
+}
+
 struct Verdicts {
   bool allowed = false;
   bool denied = false;
@@ -197,18 +212,47 @@ struct Verdicts {
   }
 };
 
+bool has_deciding_grant(const Subject& subject) {
+  return !subject.principal.grant.empty() && subject.principal.grant->decides();
+}
+
+template <class Rules>
+const Rule* first_of_operator(const Rules& rules, const Subject& subject, Action action,
+                              mqtt::TopicName topic) {
+  Concerned concerned(rules, subject, action);
+  const Rule* rule = concerned.next();
+  while (rule != nullptr && !matches(*rule, subject, topic)) {
+    rule = concerned.next();
+  }
+  return rule;
+}
+
+const Permission* first_of_grant(const Subject& subject, Action action, mqtt::TopicName topic) {
+  const std::vector<Permission>& rules = subject.principal.grant->rules;
+  const auto found = std::ranges::find_if(rules, [&](const Permission& rule) {
+    return rule.is_about(action) && matches(rule, subject, topic);
+  });
+  return found == rules.end() ? nullptr : &*found;
+}
+
+[[gnu::noinline]] bool grant_allows(const Rule* of_operator, const Subject& subject, Action action,
+                                    mqtt::TopicName topic) {
+  const Grant& grant = subject.principal.grant;
+  if ((of_operator != nullptr && !of_operator->allow) || grant.is_unreadable()) {
+    return false;
+  }
+  const Permission* own = first_of_grant(subject, action, topic);
+  return grant->is_superuser || (own != nullptr ? own->allow : of_operator != nullptr);
+}
+
 template <class Rules>
 bool rules_allow(const Rules& rules, const Subject& subject, Action action, mqtt::TopicName topic) {
-  if (rules.everything_allowed) {
-    return true;
+  const Rule* rule =
+      rules.everything_allowed ? nullptr : first_of_operator(rules, subject, action, topic);
+  if (has_deciding_grant(subject)) [[unlikely]] {
+    return grant_allows(rule, subject, action, topic);
   }
-  Concerned concerned(rules, subject, action);
-  while (const Rule* rule = concerned.next()) {
-    if (matches(*rule, subject, topic)) {
-      return rule->allow;
-    }
-  }
-  return rules.allows_the_rest;
+  return rule != nullptr ? rule->allow : rules.allows_the_rest;
 }
 
 // The result is exact, because a finite set of topics represents all topics. For a rule R and a
@@ -222,15 +266,14 @@ bool rules_allow(const Rules& rules, const Subject& subject, Action action, mqtt
 // The search ends as soon as both verdicts have been seen, or at the first rule that covers the
 // filter, because that rule decides all remaining topics.
 template <class Rules>
-FilterAccess rules_access(const Rules& rules, const Subject& subject, mqtt::TopicFilter filter) {
-  const Pattern wanted = pattern_of(filter);
-  const std::size_t longest = std::max(wanted.size(), rules.levels_max) + 1;
-  Verdicts verdicts;
+void search(const Rules& rules, const Subject& subject, const Pattern& wanted, std::size_t longest,
+            Verdicts& verdicts) {
+  const bool grant_may_differ = has_deciding_grant(subject);
   std::string topic;
   const auto ask = [&](const Pattern& pattern, bool verdict) {
     const Lengths lengths = common_lengths(wanted, pattern, longest);
     for (std::size_t length = lengths.from; length <= lengths.to; ++length) {
-      if (verdict ? verdicts.allowed : verdicts.denied) {
+      if (!grant_may_differ && (verdict ? verdicts.allowed : verdicts.denied)) {
         return;
       }
       if (represent(wanted, pattern, length, topic)) {
@@ -248,10 +291,32 @@ FilterAccess rules_access(const Rules& rules, const Subject& subject, mqtt::Topi
     }
     ask(*pattern, rule->allow);
     if (verdicts.both() || covers(*pattern, wanted)) {
-      return verdicts.access();
+      return;
     }
   }
   ask(wanted, rules.allows_the_rest);
+}
+
+// With a grant, one rule of each list decides. So the same argument holds for the part of the
+// filter that each rule of the grant matches, and for the whole filter.
+template <class Rules>
+FilterAccess rules_access(const Rules& rules, const Subject& subject, mqtt::TopicFilter filter) {
+  const Pattern wanted = pattern_of(filter);
+  const Grant& grant = subject.principal.grant;
+  const auto own = grant.empty() ? std::span<const Permission>() : std::span(grant->rules);
+  std::size_t longest = std::max(wanted.size(), rules.levels_max) + 1;
+  for (const Permission& rule : own) {
+    longest = std::max(longest, rule.pattern.size() + 1);
+  }
+  Verdicts verdicts;
+  search(rules, subject, wanted, longest, verdicts);
+  for (const Permission& rule : own) {
+    const auto pattern =
+        rule.subscribe && !verdicts.both() ? pattern_of(rule, subject) : std::nullopt;
+    if (const auto part = pattern ? intersection(wanted, *pattern) : std::nullopt) {
+      search(rules, subject, *part, longest, verdicts);
+    }
+  }
   return verdicts.access();
 }
 
@@ -313,24 +378,49 @@ std::shared_ptr<const Policy> Policy::behind(const Policy& first) const {
 
 std::optional<std::string> Policy::deciding_rule(const Subject& subject, Action action,
                                                  mqtt::TopicName topic) const {
-  Concerned concerned(*rules_, subject, action);
-  while (const Rule* rule = concerned.next()) {
-    if (matches(*rule, subject, topic)) {
-      return line_of(*rule);
+  const std::optional<Decision> made = decision(subject, action, topic);
+  return made ? std::optional(made->rule) : std::nullopt;
+}
+
+std::optional<Decision> Policy::decision(const Subject& subject, Action action,
+                                         mqtt::TopicName topic) const {
+  const Grant& grant = subject.principal.grant;
+  const Rule* rule = first_of_operator(*rules_, subject, action, topic);
+  if (has_deciding_grant(subject) && (rule == nullptr || rule->allow)) {
+    if (grant->is_superuser) {
+      return Decision{"allow everything", true, {"is_superuser"}};
+    }
+    if (const Permission* own = first_of_grant(subject, action, topic)) {
+      return Decision{line_of(*own), true, {grant->rules_source}};
+    }
+    if (rule == nullptr || grant.is_unreadable()) {
+      return Decision{"deny what is not listed", true, {grant->rules_source}};
     }
   }
-  return std::nullopt;
+  if (rule == nullptr) {
+    return std::nullopt;
+  }
+  return Decision{line_of(*rule), false, sources_of(*rule, grant)};
+}
+
+bool Policy::uses_grants() const {
+  return std::ranges::any_of(rules_->rules, [](const Rule& rule) {
+    return rule.who == Rule::Who::kRole ||
+           std::ranges::count(rule.pattern, PatternLevel::Kind::kAttribute, &PatternLevel::kind) >
+               0;
+  });
 }
 
 bool Policy::allows_all() const { return rules_->everything_allowed; }
 
 bool Policy::authorize(const Subject& subject, Action action, mqtt::TopicName topic) const {
-  return (rules_->everything_allowed && !topic.begins_with_dollar()) ||
+  return (rules_->everything_allowed && subject.principal.grant.empty() &&
+          !topic.begins_with_dollar()) ||
          judge(*rules_, subject, action, topic);
 }
 
 FilterAccess Policy::authorize_filter(const Subject& subject, mqtt::TopicFilter filter) const {
-  if (rules_->everything_allowed || is_connector(subject)) {
+  if ((rules_->everything_allowed && !has_deciding_grant(subject)) || is_connector(subject)) {
     return FilterAccess::kAll;
   }
   const FilterAccess access = rules_access(*rules_, subject, filter);

@@ -12,10 +12,13 @@
 //   allow             everyone         any         devices/%c/#
 //   deny              client probe-7   publish     alarms/+
 //
-// "who" is one of `user NAME`, `client ID`, `anonymous`, `authenticated`, `everyone`. "what" is one
-// of `publish`, `subscribe` (which also covers delivery), `any`. %c stands for the client id and %u
-// for the user name, each as a whole level; a name that contains `/`, `+` or `#` never matches such
-// a level.
+// "who" is one of `user NAME`, `client ID`, `role NAME`, `anonymous`, `authenticated`, `everyone`.
+// "what" is one of `publish`, `subscribe` (which also covers delivery), `any`. %c stands for the
+// client id, %u for the user name and %{NAME} for an attribute, each as a whole level; a name that
+// contains `/`, `+` or `#` never matches such a level.
+//
+// The rules of the subject's grant are a second such list. If either list denies, the action is
+// denied. Otherwise it is allowed if either list allows it.
 #pragma once
 
 #include <cstdint>
@@ -31,13 +34,18 @@
 
 namespace godwit::access {
 
-enum class Action : std::uint8_t { kPublish, kSubscribe };
-
 // Summarizes a policy's decisions for all topics that a filter can match.
 enum class FilterAccess : std::uint8_t {
   kAll,   // Every topic is allowed: delivery needs no check.
   kSome,  // The decision depends on the topic: check each delivery.
   kNone,  // No topic is allowed: refuse the SUBSCRIBE.
+};
+
+// Says for people why an action is allowed or denied.
+struct Decision {
+  std::string rule;  // This is a line as in a file.
+  bool is_of_grant = false;
+  std::vector<std::string> sources = {};  // The rule rests on these claims of the grant.
 };
 
 class Policy {
@@ -49,7 +57,8 @@ class Policy {
   [[nodiscard]] static std::shared_ptr<const Policy> allow_all();
   // Returns a policy that asks the rules of `first` before those of this policy.
   [[nodiscard]] std::shared_ptr<const Policy> behind(const Policy& first) const;
-  // Says whether this is the allow_all() policy, which applies without a rule file.
+  // Says whether this is the allow_all() policy, which applies without a rule file. A grant
+  // may still restrict its holder.
   [[nodiscard]] bool allows_all() const;
   [[nodiscard]] bool authorize(const Subject& subject, Action action, mqtt::TopicName topic) const;
   [[nodiscard]] FilterAccess authorize_filter(const Subject& subject,
@@ -57,6 +66,10 @@ class Policy {
   // Returns the rule that decides, as a line of a file. Returns nothing if no rule applies.
   [[nodiscard]] std::optional<std::string> deciding_rule(const Subject& subject, Action action,
                                                          mqtt::TopicName topic) const;
+  [[nodiscard]] std::optional<Decision> decision(const Subject& subject, Action action,
+                                                 mqtt::TopicName topic) const;
+  // Returns true if a rule has a role or an attribute, which the releases cannot read.
+  [[nodiscard]] bool uses_grants() const;
 
  private:
   struct Rules;

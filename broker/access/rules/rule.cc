@@ -1,11 +1,35 @@
 #include "broker/access/rules/rule.h"
 
 #include <array>
-#include <utility>
-
-#include <algorithm>
 
 namespace godwit::access {
+namespace {
+
+bool can_be_level(std::string_view name, std::size_t depth) {
+  return !name.empty() && !(depth == 0 && name.starts_with('$')) && !has_topic_characters(name);
+}
+
+[[gnu::noinline]] bool resolve_attribute(const Permission& rule, std::size_t depth,
+                                         const Grant& grant, ResolvedLevel& resolved) {
+  const auto* attribute = grant.empty() ? nullptr : grant->attribute(rule.pattern[depth].text);
+  if (attribute != nullptr && can_be_level(attribute->value, depth)) {
+    resolved.text = attribute->value;
+    return true;
+  }
+  resolved.kind = ResolvedLevel::Kind::kPlus;
+  return !rule.allow;
+}
+
+std::string line_with(const Permission& rule, std::string_view who) {
+  return std::string(rule.allow ? "allow" : "deny")
+      .append(who)
+      .append(!rule.subscribe ? " publish "
+              : rule.publish  ? " any "
+                              : " subscribe ")
+      .append(text_of(rule.pattern));
+}
+
+}  // namespace
 
 bool Rule::concerns(const Subject& subject) const {
   switch (who) {
@@ -13,6 +37,8 @@ bool Rule::concerns(const Subject& subject) const {
       return !subject.principal.anonymous() && subject.principal.user_name == name;
     case Who::kClient:
       return subject.client_id == name;
+    case Who::kRole:
+      return !subject.principal.grant.empty() && subject.principal.grant->has_role(name);
     case Who::kAnonymous:
       return subject.principal.anonymous();
     case Who::kAuthenticated:
@@ -23,9 +49,10 @@ bool Rule::concerns(const Subject& subject) const {
   return false;
 }
 
-bool resolve(const PatternLevel& level, std::size_t depth, const Subject& subject,
+bool resolve(const Permission& rule, std::size_t depth, const Subject& subject,
              ResolvedLevel& resolved) {
   using Kind = PatternLevel::Kind;
+  const PatternLevel& level = rule.pattern[depth];
   resolved = {ResolvedLevel::Kind::kLiteral, level.text};
   switch (level.kind) {
     case Kind::kLiteral:
@@ -42,20 +69,18 @@ bool resolve(const PatternLevel& level, std::size_t depth, const Subject& subjec
     case Kind::kUserName:
       resolved.text = subject.principal.user_name;
       break;
+    case Kind::kAttribute:
+      return resolve_attribute(rule, depth, subject.principal.grant, resolved);
   }
-  const bool at_top_and_dollar = depth == 0 && resolved.text.starts_with('$');
-  // This runs for each delivery, and find_first_of would call memchr for each character.
-  const auto is_special = [](char c) { return c == '/' || c == '+' || c == '#'; };
-  return !resolved.text.empty() && !at_top_and_dollar &&
-         std::ranges::none_of(resolved.text, is_special);
+  return can_be_level(resolved.text, depth);
 }
 
-bool matches(const Rule& rule, const Subject& subject, mqtt::TopicName topic) {
+bool matches(const Permission& rule, const Subject& subject, mqtt::TopicName topic) {
   mqtt::TopicLevels levels = topic.levels();
   std::string_view given;
   for (std::size_t depth = 0; depth < rule.pattern.size(); ++depth) {
     ResolvedLevel wanted;
-    if (!resolve(rule.pattern[depth], depth, subject, wanted)) {
+    if (!resolve(rule, depth, subject, wanted)) {
       return false;
     }
     // MQTT-4.7.2-1
@@ -73,20 +98,28 @@ bool matches(const Rule& rule, const Subject& subject, mqtt::TopicName topic) {
 }
 
 std::string line_of(const Rule& rule) {
-  constexpr std::array<std::string_view, 5> kWho{"user ", "client ", "anonymous", "authenticated",
-                                                 "everyone"};
-  constexpr std::array<std::string_view, 5> kLevels{"", "+", "#", "%c", "%u"};
-  std::string line = rule.allow ? "allow " : "deny ";
-  line.append(kWho.at(static_cast<std::size_t>(rule.who))).append(rule.name);
-  line += !rule.subscribe ? " publish" : rule.publish ? " any" : " subscribe";
-  char separator = ' ';
-  for (const PatternLevel& level : rule.pattern) {
-    line += std::exchange(separator, '/');
-    line += level.kind == PatternLevel::Kind::kLiteral
-                ? std::string_view(level.text)
-                : kLevels.at(static_cast<std::size_t>(level.kind));
+  constexpr std::array<std::string_view, 6> kWho{" user ",     " client ",       " role ",
+                                                 " anonymous", " authenticated", " everyone"};
+  return line_with(rule, std::string(kWho.at(static_cast<std::size_t>(rule.who))) + rule.name);
+}
+
+std::string line_of(const Permission& rule) { return line_with(rule, ""); }
+
+std::vector<std::string> sources_of(const Rule& rule, const Grant& grant) {
+  std::vector<std::string> sources;
+  if (grant.empty()) {
+    return sources;
   }
-  return line;
+  if (rule.who == Rule::Who::kRole) {
+    sources.push_back(grant->roles_source);
+  }
+  for (const PatternLevel& level : rule.pattern) {
+    const auto* attribute = grant->attribute(level.text);
+    if (level.kind == PatternLevel::Kind::kAttribute && attribute != nullptr) {
+      sources.push_back(attribute->source);
+    }
+  }
+  return sources;
 }
 
 }  // namespace godwit::access

@@ -14,14 +14,7 @@
 
 namespace godwit::access {
 
-// Holds one level of a rule's topic pattern.
-struct PatternLevel {
-  enum class Kind : std::uint8_t { kLiteral, kPlus, kHash, kClientId, kUserName };
-  Kind kind = Kind::kLiteral;
-  std::string text;  // Text of a kLiteral level.
-};
-
-// Holds a level for one subject: %c and %u are replaced by its client id and user name.
+// Holds a level for one subject: a placeholder is replaced by its value.
 struct ResolvedLevel {
   enum class Kind : std::uint8_t { kLiteral, kPlus, kHash };
   Kind kind = Kind::kLiteral;
@@ -30,33 +23,31 @@ struct ResolvedLevel {
   [[nodiscard]] bool wildcard() const { return kind != Kind::kLiteral; }
 };
 
-struct Rule {
-  enum class Who : std::uint8_t { kUser, kClient, kAnonymous, kAuthenticated, kEveryone };
+struct Rule : Permission {
+  enum class Who : std::uint8_t { kUser, kClient, kRole, kAnonymous, kAuthenticated, kEveryone };
 
-  bool allow = false;
   Who who = Who::kEveryone;
-  std::string name;  // User name for kUser, client id for kClient.
-  bool publish = false;
-  bool subscribe = false;
-  std::vector<PatternLevel> pattern;
+  std::string name;  // This is the user name, client id or role.
 
   [[nodiscard]] bool concerns(const Subject& subject) const;
-  [[nodiscard]] bool concerns(Action action) const {
-    return action == Action::kPublish ? publish : subscribe;
-  }
 };
 
-// Resolves `level`, which is at `depth`, for `subject`. Returns false if the level can match
+// Resolves the level at `depth` for `subject`. Returns false if the level can match
 // nothing: the name is empty (an anonymous user), contains `/`, `+` or `#`, or begins with `$` at
 // the top level. The last case keeps a client from reaching the server's topics by choosing a name.
-[[nodiscard]] bool resolve(const PatternLevel& level, std::size_t depth, const Subject& subject,
+// In a `deny`, such an attribute matches every level instead, so that its lack widens no rights.
+[[nodiscard]] bool resolve(const Permission& rule, std::size_t depth, const Subject& subject,
                            ResolvedLevel& resolved);
 
 // Says whether the rule's pattern matches `topic` according to section 4.7, including the rule for
 // `$`. Allocates nothing.
-[[nodiscard]] bool matches(const Rule& rule, const Subject& subject, mqtt::TopicName topic);
+[[nodiscard]] bool matches(const Permission& rule, const Subject& subject, mqtt::TopicName topic);
 
 // Returns the rule in the words of a file, for people. Names are not quoted.
 [[nodiscard]] std::string line_of(const Rule& rule);
+// Returns a rule of a grant likewise. It names nobody.
+[[nodiscard]] std::string line_of(const Permission& rule);
+// Returns the sources of the role and of the attributes that the rule uses.
+[[nodiscard]] std::vector<std::string> sources_of(const Rule& rule, const Grant& grant);
 
 }  // namespace godwit::access

@@ -6,18 +6,11 @@
 
 #include "base/encoding/plain_text.h"
 #include "broker/access/lines.h"
-#include "broker/mqtt/types/limits.h"
 
 namespace godwit::access {
 namespace {
 
 using RuleOrSentence = Result<Rule, std::string>;
-
-std::string quoted(std::string_view text) {
-  constexpr std::size_t kShownBytesMax = 200;
-  return "\"" + std::string(text.substr(0, kShownBytesMax)) +
-         (text.size() > kShownBytesMax ? "…\"" : "\"");
-}
 
 // Splits one line into words. Text in double quotes is one word, in which \" and \\ stand for a
 // quote and a backslash.
@@ -79,7 +72,7 @@ std::optional<std::string> parse_verdict(Words& words, Rule& rule) {
     return std::nullopt;
   }
   const bool is_other_comment = word.starts_with(';') || word.starts_with("//");
-  return "a rule begins with allow or deny, not with " + quoted(written) +
+  return "a rule begins with allow or deny, not with " + in_quotes(written) +
          (is_other_comment ? " (a comment begins with #)" : "");
 }
 
@@ -92,15 +85,17 @@ std::optional<std::string> parse_who(Words& words, Rule& rule) {
     rule.who = Rule::Who::kAuthenticated;
   } else if (word == "everyone") {
     rule.who = Rule::Who::kEveryone;
-  } else if (word == "user" || word == "client") {
-    rule.who = word == "user" ? Rule::Who::kUser : Rule::Who::kClient;
+  } else if (word == "user" || word == "client" || word == "role") {
+    rule.who = word == "user"   ? Rule::Who::kUser
+               : word == "role" ? Rule::Who::kRole
+                                : Rule::Who::kClient;
     rule.name = words.next().value_or("");
     if (rule.name.empty()) {
-      return quoted(word) + " needs a name behind it (with spaces: in double quotes)";
+      return in_quotes(word) + " needs a name behind it (with spaces: in double quotes)";
     }
   } else {
-    return "expected user NAME, client ID, anonymous, authenticated or everyone, not " +
-           quoted(written);
+    return "expected user NAME, client ID, role NAME, anonymous, authenticated or everyone, not " +
+           in_quotes(written);
   }
   return std::nullopt;
 }
@@ -113,28 +108,8 @@ std::optional<std::string> parse_what(Words& words, Rule& rule) {
   if (rule.publish || rule.subscribe) {
     return std::nullopt;
   }
-  return "expected publish, subscribe or any, not " + quoted(written) +
+  return "expected publish, subscribe or any, not " + in_quotes(written) +
          (rule.name.empty() ? "" : " (a name with spaces stands in double quotes)");
-}
-
-std::optional<PatternLevel> parse_level(std::string_view text) {
-  using Kind = PatternLevel::Kind;
-  if (text == "+") {
-    return PatternLevel{Kind::kPlus, {}};
-  }
-  if (text == "#") {
-    return PatternLevel{Kind::kHash, {}};
-  }
-  if (text == "%c") {
-    return PatternLevel{Kind::kClientId, {}};
-  }
-  if (text == "%u") {
-    return PatternLevel{Kind::kUserName, {}};
-  }
-  if (text.find("%c") != std::string_view::npos || text.find("%u") != std::string_view::npos) {
-    return std::nullopt;
-  }
-  return PatternLevel{Kind::kLiteral, std::string(text)};
 }
 
 std::optional<std::string> parse_topics(Words& words, Rule& rule) {
@@ -142,21 +117,14 @@ std::optional<std::string> parse_topics(Words& words, Rule& rule) {
   if (!text) {
     return "the topics are missing, or a quote is not closed";
   }
-  if (const auto error = mqtt::TopicFilter::check(*text, mqtt::CodecLimits{})) {
-    return quoted(*text) + " is not a topic filter: " + std::string(explain(*error));
+  auto pattern = parse_pattern(*text);
+  if (!pattern) {
+    return pattern.error().text;
   }
-  const auto filter = mqtt::TopicFilter::from_checked(*text);
-  if (filter.is_shared()) {
-    return quoted(*text) + " names a share: write the topics alone, they count for every share";
-  }
-  mqtt::TopicLevels levels = filter.levels();
-  std::string_view level;
-  while (levels.next(level)) {
-    std::optional<PatternLevel> parsed = parse_level(level);
-    if (!parsed) {
-      return quoted(level) + ": %c and %u stand for whole levels";
-    }
-    rule.pattern.push_back(std::move(*parsed));
+  rule.pattern = std::move(*pattern);
+  // In other rules such a level is literal text, as the files of earlier versions expect.
+  if (rule.who == Rule::Who::kRole && has_stray_placeholder(rule.pattern)) {
+    return in_quotes(*text) + ": %{NAME} stands for a whole level";
   }
   // If this `#` were read as a comment, the rule would deny less than its writer meant.
   if (text->ends_with('/') && words.rest() == "#") {

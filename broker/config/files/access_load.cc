@@ -81,8 +81,8 @@ access::Anonymous anonymous_of(const AccessConfig& config, bool has_stored_users
   if (!config.allow_anonymous) {
     return access::Anonymous::kNobody;
   }
-  const bool has_users =
-      has_stored_users || !config.password_file.empty() || !config.first_user.empty();
+  const bool has_users = has_stored_users || !config.password_file.empty() ||
+                         !config.first_user.empty() || !config.authenticators.empty();
   return has_users ? access::Anonymous::kWithoutName : access::Anonymous::kEverybody;
 }
 

@@ -137,6 +137,8 @@ bool AuthFlow::send(Connection& connection, ReasonCode reason, std::string_view 
 }
 
 void AuthFlow::ask(Connection& connection, access::ExchangeStep step) {
+  step.client_id = client_id_of(connection);
+  step.origin = {connection.address, connection.listener};
   needs_.wire.effect(Authenticate{connection.id, std::move(step)});
 }
 

@@ -87,6 +87,7 @@ void ConnectFlow::connect(Connection& connection, const mqtt::Frame& frame, Inst
     pending->client_id_assigned = true;
   }
   access::AuthenticationQuestion question = take_question(*packet, *pending);
+  std::visit([&](auto& one) { one.origin = {connection.address, connection.listener}; }, question);
   auto* credentials = std::get_if<access::Credentials>(&question);
   if (credentials != nullptr && connection.certificate_name != nullptr) {
     credentials->certificate_name = *connection.certificate_name;
@@ -205,8 +206,9 @@ void ConnectFlow::ask_owner(Connection& connection, std::unique_ptr<PendingConne
   }
   // An operator may have removed the user while the password was checked.
   if (const std::string_view user = connect->principal.user_name.view();
-      !user.empty() && !connection.is_connector && connection.certificate_name == nullptr &&
-      needs_.settings.logins != nullptr && !needs_.settings.logins->can_log_in({user, false})) {
+      !user.empty() && connect->principal.grant.empty() && !connection.is_connector &&
+      connection.certificate_name == nullptr && needs_.settings.logins != nullptr &&
+      !needs_.settings.logins->can_log_in({user, false})) {
     needs_.lifecycle.refuse(connection, connect->key.client_id.view(),
                             ReasonCode::kBadUserNameOrPassword);
     return;

@@ -88,7 +88,8 @@ access::AuthenticationQuestion take_question(const mqtt::Connect& packet, Pendin
   if (const auto method = packet.properties.text(PropertyId::kAuthenticationMethod)) {
     pending.authentication_method = *method;
     return access::ExchangeStep{.method = pending.authentication_method,
-                                .data = take_authentication_data(packet.properties)};
+                                .data = take_authentication_data(packet.properties),
+                                .client_id = std::string(pending.key.client_id.view())};
   }
   access::Credentials credentials;
   credentials.client_id = pending.key.client_id.view();

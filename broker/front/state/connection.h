@@ -106,6 +106,7 @@ struct Connection {
   // owns the session (P-9).
   bool silenced = false;
   std::uint16_t keep_alive_seconds = 0;                // 0 means no keep alive.
+  std::uint16_t listener = 0;                          // Copied from PeerInfo::listener_number.
   std::uint32_t maximum_packet_size = UINT32_MAX;      // The client's limit for packets sent to it.
   std::unique_ptr<TopicAliases> aliases;               // Null if neither direction uses aliases.
   std::unique_ptr<Reauthentication> reauthentication;  // Null if CONNECT named no method.

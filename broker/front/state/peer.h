@@ -31,7 +31,8 @@ struct PeerInfo {
   // (Front::identified).
   bool shakes_hands = false;
   PeerKind kind = PeerKind::kClient;
-  bool is_quiet = false;  // It serves passing requests, and causes no client events.
+  bool is_quiet = false;              // It serves passing requests, and causes no client events.
+  std::uint16_t listener_number = 0;  // This is a position in config::listener_names.
 };
 
 // Facts from the layers between the socket and the packets: a load balancer or TLS.

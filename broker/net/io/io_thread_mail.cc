@@ -210,7 +210,8 @@ front::PeerInfo IoThread::peer(std::string address, std::uint16_t listener) cons
   return {.address = std::move(address),
           .listener = settings_.listener_names[listener],
           .answered_early =
-              listener < settings_.answered_early.size() && settings_.answered_early[listener]};
+              listener < settings_.answered_early.size() && settings_.answered_early[listener],
+          .listener_number = listener};
 }
 
 void IoThread::open(ConnectionIndex index, HandedOver& parts, front::Turn& turn) {
