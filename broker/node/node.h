@@ -39,13 +39,6 @@
 
 namespace godwit::node {
 
-// Returns the part of drain_seconds over which a stopping node spreads the departure of its
-// clients.
-[[nodiscard]] inline Duration spreading_time(const config::Config& config) {
-  return config.cluster.is_edge() ? Duration(std::chrono::seconds(config.drain_seconds)) / 2
-                                  : Duration();
-}
-
 class Node {
  public:
   struct Needs {

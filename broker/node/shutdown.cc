@@ -3,6 +3,7 @@
 #include <future>
 #include <memory>
 
+#include "broker/node/listeners/io_settings.h"
 #include "broker/node/node.h"
 #include "broker/node/process/control_socket.h"
 

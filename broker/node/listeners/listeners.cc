@@ -120,7 +120,7 @@ void Listeners::set_tls(const config::TlsContexts& contexts) {
   }
 }
 
-std::vector<std::string> listener_names(const config::ListenersConfig& config) {
+std::vector<std::string> listener_kinds(const config::ListenersConfig& config) {
   std::vector<std::string> names;
   for (const config::ListenerKind& kind : config::kListenerKinds) {
     const std::size_t count = (config.*kind.list).size();

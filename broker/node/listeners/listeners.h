@@ -70,7 +70,7 @@ class Listeners {
 };
 
 // Returns the names by listener number: "tcp", or "tcp.0" if there are several of a kind.
-[[nodiscard]] std::vector<std::string> listener_names(const config::ListenersConfig& config);
+[[nodiscard]] std::vector<std::string> listener_kinds(const config::ListenersConfig& config);
 // Returns the foreign origins that the HTTP door serves, by listener number.
 [[nodiscard]] std::vector<std::vector<std::string>> door_origins(
     const config::ListenersConfig& config);

@@ -364,6 +364,9 @@ void NodeShards::follow(const shard_server::Acquaintances& known) {
     std::_Exit(is_leaving_ ? os::kExitOk : os::kExitFailure);
   }
   is_spread_ = record.state && record.state->is_spread();
+  if (record.state && record.state->level() >= membership::kScaleLevel) {
+    has_scale_level_ = true;
+  }
   membership_log_.changed(record);
   peers_->follow(known);
   cluster_.hurry();
