@@ -55,6 +55,7 @@ foreach(
   broker/net
   broker/connector
   broker/connector/kinds/mqtt
+  broker/connector/kinds/transfer
   broker/connector/kinds/webhook
   broker/connector/kinds/postgresql
   broker/connector/kinds/kafka

@@ -3,9 +3,8 @@
 #pragma once
 
 #include <cstddef>
-#include <memory>
-#include <string>
 
+#include "broker/connector/kinds/transfer/transfer.h"
 #include "broker/connector/kinds/webhook/request.h"
 #include "broker/connector/port.h"
 #include "broker/connector/url.h"
@@ -32,18 +31,14 @@ class Poster {
   [[nodiscard]] bool is_stopped() const { return is_stopped_; }
 
  private:
-  void set_common_options();
   // Returns a CURLcode.
-  [[nodiscard]] int transfer();
+  [[nodiscard]] int run();
   [[nodiscard]] bool wait();
-  [[nodiscard]] connector::Fault fault_of(int code) const;
 
   const connector::Definition& definition_;
   connector::Port& port_;
-  std::string url_;
-  std::string host_;
-  std::unique_ptr<void, void (*)(void*)> easy_;
-  std::unique_ptr<void, void (*)(void*)> multi_;
+  transfer::Transfer transfer_;
+  transfer::Multi multi_;
   bool is_stopped_ = false;
 };
 
