@@ -4,7 +4,7 @@
 #   PkgConfig::argon2  prometheus-cpp::core  CLI11::CLI11  tomlplusplus::tomlplusplus
 #   nlohmann_json::nlohmann_json  protobuf::libprotobuf-lite  benchmark::benchmark
 #   RocksDB::rocksdb-shared  PkgConfig::jemalloc  gRPC::grpc++  CURL::libcurl  PkgConfig::seccomp
-#   PkgConfig::pq  PkgConfig::rdkafka  PkgConfig::rabbitmq
+#   PkgConfig::pq  PkgConfig::rdkafka  PkgConfig::rabbitmq  PkgConfig::crypt
 #
 # The Debian packages that bring them are listed in deploy/packages.txt.
 
@@ -27,6 +27,7 @@ if(RocksDB_VERSION VERSION_LESS 7.8)
   message(FATAL_ERROR "Godwit needs RocksDB 7.8 or later, and ${RocksDB_DIR} has ${RocksDB_VERSION}")
 endif()
 pkg_check_modules(argon2 REQUIRED IMPORTED_TARGET libargon2)
+pkg_check_modules(crypt REQUIRED IMPORTED_TARGET libxcrypt>=4.4)
 pkg_check_modules(seccomp REQUIRED IMPORTED_TARGET libseccomp>=2.5)
 pkg_check_modules(jemalloc REQUIRED IMPORTED_TARGET jemalloc)
 if(GODWIT_POSTGRESQL)

@@ -5,8 +5,8 @@
 #include <array>
 #include <cstddef>
 
+#include "broker/access/crypto/imported_password.h"
 #include "broker/access/crypto/kernel_random.h"
-#include "broker/access/crypto/mosquitto_password.h"
 
 namespace godwit::crypto {
 namespace {
@@ -42,6 +42,12 @@ Result<std::string> Argon2PasswordHasher::hash_with_salt(std::string_view passwo
 bool Argon2PasswordHasher::verify(std::string_view encoded_hash, std::string_view password) const {
   if (const auto hash = access::MosquittoHash::parse(encoded_hash)) {
     return fits_mosquitto_hash(*hash, password);
+  }
+  if (const auto hash = access::ImportedHash::parse(encoded_hash)) {
+    return fits_imported_hash(*hash, password);
+  }
+  if (access::is_bcrypt(encoded_hash)) {
+    return fits_bcrypt(encoded_hash, password);
   }
   // The library stops at a zero byte, so a zero inside the text would hide the rest.
   if (encoded_hash.find('\0') != std::string_view::npos) {

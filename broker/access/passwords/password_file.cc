@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "base/encoding/plain_text.h"
 #include "broker/access/lines.h"
+#include "broker/access/passwords/imported_hash.h"
 #include "broker/access/passwords/mosquitto_hash.h"
 #include "broker/access/passwords/password_line.h"
 
@@ -30,7 +31,7 @@ std::optional<std::string> find_fault(const PasswordLine& line) {
   if (!PasswordFile::valid_user_name(line.name)) {
     return "the user name is empty, over 256 bytes long, or has a control character";
   }
-  if (is_own_hash(line.hash) || MosquittoHash::parse(line.hash)) {
+  if (is_known_hash(line.hash)) {
     return std::nullopt;
   }
   const std::string subject = "the password hash of \"" + std::string(line.name) + "\" is ";
@@ -38,10 +39,14 @@ std::optional<std::string> find_fault(const PasswordLine& line) {
     return subject + "not a whole $6$ or $7$ hash of mosquitto_passwd with at most " +
            std::to_string(kMosquittoIterationsMax) + " iterations; set it with godwit passwd";
   }
+  if (const auto demands = demands_of_imported_form(line.hash)) {
+    return subject + "not " + *demands + "; set it with godwit passwd";
+  }
   const bool may_be_plain = line.hash.find('$') == std::string_view::npos;
   return subject +
          "neither a valid $argon2id$v=19$m=…,t=…,p=…$salt$hash, a valid "
-         "SCRAM-SHA-256$iterations:salt$key:key nor one of Mosquitto" +
+         "SCRAM-SHA-256$iterations:salt$key:key nor one of Mosquitto, bcrypt, $sha256$ or "
+         "$pbkdf2-…$" +
          (may_be_plain ? " (a password in plain text cannot stand here)" : "") +
          "; remove the line and set it with godwit passwd";
 }

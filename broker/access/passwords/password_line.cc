@@ -5,6 +5,8 @@
 #include <cstdint>
 
 #include "base/encoding/plain_text.h"
+#include "broker/access/passwords/imported_hash.h"
+#include "broker/access/passwords/mosquitto_hash.h"
 #include "broker/access/passwords/password_file.h"
 #include "broker/access/passwords/scram_verifier.h"
 
@@ -66,6 +68,11 @@ bool is_argon2id(std::string_view hash) {
 }  // namespace
 
 bool is_own_hash(std::string_view hash) { return is_argon2id(hash) || ScramVerifier::parse(hash); }
+
+bool is_known_hash(std::string_view hash) {
+  return is_own_hash(hash) || is_bcrypt(hash) || ImportedHash::parse(hash) ||
+         MosquittoHash::parse(hash);
+}
 
 std::optional<PasswordLine> PasswordLine::parse(std::string_view line) {
   const std::string_view content = without_blanks(line);

@@ -1,4 +1,4 @@
-// Splits one line of a password file into its parts. The code is pure and private to the room.
+// Splits one line of a password file into its parts. The code is pure.
 #pragma once
 
 #include <optional>
@@ -20,5 +20,7 @@ struct PasswordLine {
 
 // Says whether `godwit passwd` writes hashes of this form, and whether the cost is within bounds.
 [[nodiscard]] bool is_own_hash(std::string_view hash);
+// Says the same for every form that a login can be verified against.
+[[nodiscard]] bool is_known_hash(std::string_view hash);
 
 }  // namespace godwit::access
