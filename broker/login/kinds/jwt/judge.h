@@ -1,0 +1,25 @@
+// Decides what a password yields at a JWT authenticator. Keys come from the caller alone: the
+// headers `jku`, `x5u`, `x5c` and `jwk` are never read. No cause quotes the token. The code is
+// pure.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "broker/login/authenticator.h"
+#include "broker/login/kinds/jwt/key_set.h"
+
+namespace godwit::jwt {
+
+// A token counts this long before its `nbf`, because the issuer's clock may be ahead.
+inline constexpr int kClockSkewSeconds = 30;
+
+struct Judgement {
+  login::Answer answer;
+  bool may_need_newer_keys = false;  // The token is refused, but a new key could change that.
+};
+
+[[nodiscard]] Judgement judge(std::string_view password, const login::Definition& definition,
+                              const KeySet& set, std::uint64_t milliseconds_since_1970);
+
+}  // namespace godwit::jwt

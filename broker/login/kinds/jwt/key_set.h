@@ -1,0 +1,36 @@
+// Reads the keys of one authenticator from the text of a provider or a file. No error quotes the
+// text. The code is pure.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "broker/login/kinds/jwt/key.h"
+
+namespace godwit::jwt {
+
+inline constexpr std::size_t kKeySetBytesMax = 262'144;
+inline constexpr std::size_t kKeysMax = 128;
+// One token is tried with at most so many keys, which bounds what a forged token costs.
+inline constexpr std::size_t kKeysTriedMax = 8;
+
+struct KeySet {
+  std::vector<Key> keys = {};
+  std::string first_flaw = {};  // If bad keys were left out, this says why the first one was.
+};
+
+// Leaves bad keys out, because a provider may publish types that only others use. The result may
+// have no key.
+[[nodiscard]] Result<KeySet> read_jwks(std::string_view text);
+
+// Reads public keys and certificates as PEM, or a JWK, or a JWKS. Fails if any key is bad, or if
+// there is none.
+[[nodiscard]] Result<KeySet> read_key_file(std::string_view text);
+
+// The secret is the text without one final line end. Fails if the text looks like a key file.
+[[nodiscard]] Result<KeySet> read_secret_file(std::string_view text);
+
+}  // namespace godwit::jwt

@@ -1,0 +1,135 @@
+#include "broker/login/kinds/jwt/load.h"
+
+#include <poll.h>
+
+#include <array>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "base/os/file.h"
+#include "base/os/user_file.h"
+#include "broker/login/kinds/fetch/fetcher.h"
+#include "broker/login/kinds/fetch/files.h"
+#include "broker/login/kinds/jwt/verifier.h"
+
+namespace godwit::jwt {
+namespace {
+
+// After so many tokens the thread attends to its fetch, and looks whether it must stop.
+constexpr int kTokensInATurn = 32;
+
+// A source has either keys or a provider.
+struct KeySource {
+  KeySet keys = {};
+  std::optional<fetch::Server> provider = {};
+  std::string digest = {};
+};
+
+// Returns false if the verifier has run out of work.
+bool take_turn(Verifier& verifier) {
+  for (int count = 0; count < kTokensInATurn; ++count) {
+    if (!verifier.step()) {
+      return false;
+    }
+  }
+  return true;
+}
+
+Result<std::string> jwks_of(Result<fetch::Response, fetch::Fault> response) {
+  if (!response) {
+    return fail(Error{response.error().text});
+  }
+  if (response->status != 200) {
+    return fail(Error{"the provider answered with status " + std::to_string(response->status)});
+  }
+  return std::move(response->body);
+}
+
+void serve_with_provider(Verifier& verifier, const login::Desk& desk,
+                         const fetch::Server& provider) {
+  fetch::Fetcher fetcher(provider, desk, 1);
+  while (!desk.is_stopping()) {
+    const bool is_busy = take_turn(verifier);
+    if (verifier.fetch_at() <= desk.now()) {
+      verifier.fetch_began();
+      fetcher.start({.headers = {"Accept: application/json, application/jwk-set+json",
+                                 "Cache-Control: no-cache"},
+                     .answer_bytes_max = kKeySetBytesMax});
+    }
+    const Instant until = is_busy ? desk.now() : verifier.fetch_at();
+    for (fetch::Finished& finished : fetcher.wait(until, fetch::Fetcher::Questions::kWake)) {
+      verifier.fetch_ended(jwks_of(std::move(finished.response)));
+    }
+  }
+}
+
+void serve_with_file(Verifier& verifier, const login::Desk& desk) {
+  std::array<pollfd, 2> wakers{
+      {{desk.question_descriptor(), POLLIN, 0}, {desk.stop_descriptor(), POLLIN, 0}}};
+  while (!desk.is_stopping()) {
+    if (!take_turn(verifier)) {
+      ::poll(wakers.data(), wakers.size(), -1);
+    }
+  }
+}
+
+class JwtAuthenticator final : public login::Authenticator {
+ public:
+  JwtAuthenticator(login::Definition definition, KeySource source)
+      : definition_(std::move(definition)), source_(std::move(source)) {}
+
+  [[nodiscard]] const login::Definition& definition() const override { return definition_; }
+  [[nodiscard]] std::string files_digest() const override { return source_.digest; }
+  [[nodiscard]] std::size_t threads() const override { return 1; }
+
+  void serve(login::Desk& desk) const override {
+    Verifier verifier(definition_, source_.keys, desk);
+    if (source_.provider) {
+      serve_with_provider(verifier, desk, *source_.provider);
+    } else {
+      serve_with_file(verifier, desk);
+    }
+  }
+
+ private:
+  login::Definition definition_;
+  KeySource source_;
+};
+
+Result<KeySource> load_provider(const login::Definition& definition) {
+  const auto provider = fetch::Server::load(definition, "jwks_url", definition.jwks_url);
+  if (!provider) {
+    return fail(provider.error());
+  }
+  return KeySource{.provider = *provider, .digest = provider->files_digest()};
+}
+
+Result<KeySource> load_file(const login::Definition& definition) {
+  const bool is_secret = definition.key_file.empty();
+  const std::string option = is_secret ? "secret_file: " : "key_file: ";
+  const std::string& path = is_secret ? definition.secret_file : definition.key_file;
+  // A secret may be any bytes, so it is not decoded as a text.
+  const auto text =
+      is_secret ? os::read_file(path, kKeySetBytesMax) : os::read_text_file(path, kKeySetBytesMax);
+  if (!text) {
+    return fail(Error{option + text.error().text});
+  }
+  auto keys = is_secret ? read_secret_file(*text) : read_key_file(*text);
+  if (!keys) {
+    return fail(Error{option + path + ": " + keys.error().text});
+  }
+  return KeySource{.keys = std::move(*keys), .digest = fetch::digest_of({}, *text)};
+}
+
+}  // namespace
+
+Result<std::shared_ptr<const login::Authenticator>> load(const login::Definition& definition) {
+  auto source = definition.jwks_url.empty() ? load_file(definition) : load_provider(definition);
+  if (!source) {
+    return fail(source.error());
+  }
+  return std::make_shared<const JwtAuthenticator>(definition, std::move(*source));
+}
+
+}  // namespace godwit::jwt
