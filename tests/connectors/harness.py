@@ -2,20 +2,14 @@
 
 import json
 import pathlib
-import re
-import signal
-import subprocess
 import tempfile
 import unittest
 
 from connectors.traffic import Collector, Publisher
-from kit.broker import BROKEN, DEADLINE_SECONDS, TOP, parse_logfmt, program, wait_until
 from kit.metrics_page import NotServed, sum_of
-from kit.nodes import LocalCluster, Node, Ports
+from kit.node_set import NodeSet, example_of
 from kit.raw_client import RawClient
-from kit.reserved_ports import reserve_ports
 
-CHEAP = ["--set", "storage.ballast_bytes=0", "--set", "storage.shards=6"]
 COLLECTORS = '\n[[queue]]\nclient_id = "collector-*"\nmessages_max = 3000000\nbytes_max = "1 GiB"\n'
 
 
@@ -26,108 +20,17 @@ def connector(name, kind, **options):
 
 
 def example(page, replacements=None, language="toml"):
-    """Returns the first example of a page in docs/connectors. Each text to replace must occur in it."""
-    text = (TOP / "docs" / "connectors" / page).read_text(encoding="utf-8")
-    found = re.search(rf"^```{language}\n(.*?)^```", text, re.DOTALL | re.MULTILINE).group(1)
-    for old, new in (replacements or {}).items():
-        if old not in found:
-            raise AssertionError(f"the example of {page} has no {old}")
-        found = found.replace(old, str(new))
-    return found
+    """Returns the first example of a page in docs/connectors."""
+    return example_of(f"connectors/{page}", replacements, language)
 
 
-class Godwit:
-    """One node or three, open to every client. They share a file, and keep their ports over restarts."""
+class Godwit(NodeSet):
+    """These nodes have connectors."""
 
-    def __init__(self, folder, count=1):
-        self.folder = pathlib.Path(folder)
-        self._killed = set()
-        ports = [Ports(*reserve_ports(3)) for _ in range(count)]
-        self.ports = [one.mqtt for one in ports]
-        self.port = self.ports[0]
-        flags = ["--config", self.configure(""), *CHEAP]
-        if count > 1:
-            self.nodes = LocalCluster(program(), self.folder, ports, flags, count).nodes
-        else:
-            data = self.folder / "node-1"
-            flags += ["--directory", str(data), "--bind", f"127.0.0.1:{self.port}",
-                      "--http-bind", f"127.0.0.1:{ports[0].http}"]
-            self.nodes = [Node(1, [program(), "serve", "--development", *flags], data, ports[0])]
-        for node in self.nodes:
-            node.command.insert(0, "nohup")  # Otherwise SIGHUP ends a node that runs with --development.
-
-    def write(self, name, text):
-        """Writes a file beside the configuration, and returns its path."""
-        path = self.folder / name
-        path.parent.mkdir(exist_ok=True)
-        path.touch(0o600)
-        path.write_text(text, encoding="utf-8")
-        return str(path)
+    SUBJECT = "connector"
 
     def configure(self, config):
-        return self.write("godwit.toml", config + COLLECTORS)
-
-    def running(self):
-        return [node for node in self.nodes if node.runs]
-
-    def start(self):
-        """Starts the nodes that do not run, and waits until all are ready."""
-        for node in self.nodes:
-            if not node.runs:
-                self._check_end(node)
-                node.start()
-        self.wait(lambda: self.running() != self.nodes or all(node.is_ready() for node in self.nodes), "the start")
-        if self.running() != self.nodes:
-            raise AssertionError(f"a node does not start:\n{self.log()}")
-        return self
-
-    def kill(self, node=None):
-        node = node or self.nodes[0]
-        self._killed.add(node.process)
-        node.kill()
-
-    def stop(self):
-        """Stops the nodes in an orderly way. Fails if one has crashed or does not stop."""
-        running = self.running()
-        for node in running:
-            node.stop()
-        for node in running:
-            try:
-                node.process.wait(DEADLINE_SECONDS)
-            except subprocess.TimeoutExpired:
-                node.kill()
-        for node in self.nodes:
-            self._check_end(node)
-
-    def _check_end(self, node):
-        if node.process is not None:
-            code = 0 if node.process in self._killed else node.process.returncode
-            log = node.log.read_text(errors="replace")
-            if code or any(mark in log for mark in BROKEN):
-                raise AssertionError(f"node {node.number} has ended with {code}:\n{log[-8000:]}")
-
-    def reload(self, config):
-        """Gives the running nodes a new file, and waits until they have applied it."""
-        self.configure(config)
-        for node in self.running():
-            before = node.metric("godwit_config_reloads_total", outcome="applied")
-            node.process.send_signal(signal.SIGHUP)
-            self.wait(lambda: node.metric("godwit_config_reloads_total", outcome="applied") > before, "a reload")
-
-    def log(self):
-        return "".join(node.log.read_text(errors="replace") for node in self.nodes)
-
-    def events(self, event, **fields):
-        found = [parse_logfmt(line) for line in self.log().splitlines() if event in line]
-        return [one for one in found if {"event": event, **fields}.items() <= one.items()]
-
-    def wait(self, condition, what, seconds=DEADLINE_SECONDS):
-        """Works as `wait_until`, and a failure shows what the connectors have logged."""
-        try:
-            return wait_until(condition, what, seconds)
-        except AssertionError as error:
-            lines = [line for line in self.log().splitlines() if "connector" in line or "level=info" not in line]
-            raise AssertionError("\n".join([str(error), *lines[-30:]])) from None
+        return super().configure(config + COLLECTORS)
 
     def _samples(self, name, figure):
         for node in self.running():
