@@ -3,7 +3,7 @@ add_room(config
           checks/check.cc checks/check_cluster.cc
           files/access_load.cc files/hash_renewal.cc files/loaded.cc files/still_in_force.cc
           files/connector_files.cc files/listener_warnings.cc files/tls_load.cc files/warnings.cc
-          options/rows_cluster.cc options/rows_connectors.cc
+          options/rows_authenticators.cc options/rows_cluster.cc options/rows_connectors.cc
           options/rows_gateways.cc options/rows_general.cc
           options/rows_limits.cc options/rows_listeners.cc options/rows_storage.cc options/table.cc
           print/reference.cc print/report.cc print/sample.cc print/show.cc

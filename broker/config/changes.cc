@@ -10,8 +10,8 @@ namespace godwit::config {
 namespace {
 
 std::string text_of(const Option& option, const OptionValue& value) {
-  if (option.name == "connector.url") {
-    return quoted_text("***");  // A change is logged, and the URL of a webhook may hold a token.
+  if (option.may_hold_token()) {
+    return quoted_text("***");  // A change is logged.
   }
   const bool masked = option.secret && !std::get<std::string>(value).empty();
   return masked ? quoted_text("***") : value_text(option, value);

@@ -1,5 +1,5 @@
 add_room(login
-  SOURCES claims.cc
-  HEADERS authenticator.h claims.h definition.h
+  SOURCES checks.cc claims.cc
+  HEADERS authenticator.h checks.h claims.h definition.h
   MAY_USE base mqtt access connector
   PUBLIC_PACKAGES nlohmann_json::nlohmann_json)

@@ -31,6 +31,7 @@ void log_access(const Log& log, const config::Config& config, const config::Acce
   const bool ruled = !config.access.rules_file.empty();
   log.info("access",
            {{"users", std::to_string(access.users.size())},
+            {"authenticators", std::to_string(config.access.authenticators.size())},
             {"anonymous", config.access.allow_anonymous ? "allowed" : "refused"},
             {"rules", ruled ? std::string_view(config.access.rules_file) : "none"},
             {"detail", ruled ? "the rules decide what a client may do"

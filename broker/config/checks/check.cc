@@ -9,6 +9,7 @@
 #include "broker/config/checks/check_cluster.h"
 #include "broker/config/listener_kind.h"
 #include "broker/connector/checks.h"
+#include "broker/login/checks.h"
 #include "cluster/peer/wire/hello.h"
 
 namespace godwit::config {
@@ -43,6 +44,7 @@ class ConfigChecker {
 
   void check() {
     check_access();
+    check_authenticators();
     for (const Listener& listener : listeners_) {
       if (listener.kind.tls) {
         check_tls(listener);
@@ -79,7 +81,7 @@ class ConfigChecker {
              (tls.identity != CertificateIdentity::kNone || !tls.psk_file.empty());
     });
     if (by_handshake || config_.access.allow_anonymous || !config_.access.password_file.empty() ||
-        !config_.access.first_user.empty()) {
+        !config_.access.first_user.empty() || !config_.access.authenticators.empty()) {
       return;
     }
     if (config_.profile == Profile::kDevelopment) {
@@ -92,6 +94,21 @@ class ConfigChecker {
         "it as access.password_file (--password-file FILE), or name one user with the variable "
         "GODWIT_ACCESS__FIRST_USER=NAME:PASSWORD, or try the broker out on this machine "
         "with --development. `access.allow_anonymous = true` lets everybody in."});
+  }
+
+  void check_authenticators() {
+    const std::span<const login::Definition> all = config_.access.authenticators;
+    const std::vector<std::string> names = listener_names(config_.listeners);
+    for (std::size_t at = 0; at < all.size(); ++at) {
+      for (const login::Flaw& flaw : login::flaws_of(all[at], all.first(at), names)) {
+        report(fmt::format("authenticator.{}", flaw.option), at, flaw.text);
+      }
+      if (const auto risk = login::unprotected_server(all[at]);
+          risk && config_.profile == Profile::kHardened) {
+        report(fmt::format("authenticator.{}", risk->option), at,
+               risk->text + ", as the profile hardened demands");
+      }
+    }
   }
 
   void check_certificate(std::string_view section, std::size_t instance,

@@ -1,4 +1,5 @@
 #include "broker/config/files/warnings.h"
+#include "base/os/user_file.h"
 
 #include <fmt/format.h>
 
@@ -8,6 +9,7 @@
 #include "broker/config/files/hash_renewal.h"
 #include "broker/config/files/listener_warnings.h"
 #include "broker/config/sources/sizing.h"
+#include "broker/login/checks.h"
 
 namespace godwit::config {
 namespace {
@@ -17,6 +19,23 @@ std::vector<std::string> connector_warnings(const Config& config) {
     return {};
   }
   return {"storage.enabled is false, so a restart loses the messages that wait for connectors"};
+}
+
+std::vector<std::string> authenticator_warnings(const Config& config) {
+  std::vector<std::string> warnings;
+  for (const login::Definition& one : config.access.authenticators) {
+    if (const auto risk = login::unprotected_server(one)) {
+      warnings.push_back(
+          fmt::format("authenticator {}: {} {}", one.name, risk->option, risk->text));
+    }
+    for (const std::string& file : {one.secret_file, one.token_file, one.password_file}) {
+      if (!file.empty() && os::readable_by_others(file)) {
+        warnings.push_back(
+            fmt::format("authenticator {}: others can read {}; chmod 600", one.name, file));
+      }
+    }
+  }
+  return warnings;
 }
 
 }  // namespace
@@ -45,6 +64,9 @@ void log_warnings(const Log& log, const Loaded& loaded) {
   }
   for (const std::string& warning : connector_warnings(config)) {
     log.warn("connectors_without_storage", {{"detail", warning}});
+  }
+  for (const std::string& warning : authenticator_warnings(config)) {
+    log.warn("authenticator_doubtful", {{"detail", warning}});
   }
   log_warnings(log, loaded.files.access);
   log_warnings(log, loaded.files.certificates);
@@ -83,6 +105,7 @@ void print_warnings(const Loaded& loaded) {
 void print_warnings(const Config& config) {
   print_warnings(listener_warnings(config));
   print_warnings(connector_warnings(config));
+  print_warnings(authenticator_warnings(config));
   if (const auto warning = memory_warning(config)) {
     print_warnings(std::vector{*warning});
   }

@@ -48,6 +48,8 @@ inline constexpr std::string_view kChoices<connector::Kind>[] = {"mqtt", "webhoo
                                                                  "kafka", "rabbitmq"};
 template <>
 inline constexpr std::string_view kChoices<connector::WhenFull>[] = {"refuse", "drop_oldest"};
+template <>
+inline constexpr std::string_view kChoices<login::Kind>[] = {"jwt", "http", "postgresql"};
 
 template <class Field>
 OptionValue to_value(const Field& field) {

@@ -15,14 +15,6 @@ std::string_view refuse_host_pattern(std::string_view text) {
   return connector::is_host_pattern(text) ? "" : "must list HOST, HOST:PORT or *.SUFFIX";
 }
 
-template <std::size_t Count>
-consteval std::array<Option, Count> all_reloadable(std::array<Option, Count> rows) {
-  for (Option& row : rows) {
-    row.reloadable = true;
-  }
-  return rows;
-}
-
 constexpr std::array kConnectorRows = all_reloadable(std::array{
     Option{.name = "connector.name",
            .type = OptionType::kText,

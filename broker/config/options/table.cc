@@ -86,6 +86,15 @@ constexpr std::array kSections = {
     Section{.name = "coap", .help = "What all CoAP listeners share."},
     Section{.name = "amqp", .help = "What all AMQP listeners share."},
     Section{.name = "access", .help = "Who may connect, and what they may do: see `access.md`."},
+    Section{
+        .name = "authenticator",
+        .help =
+            "Judges logins by token, login service or database, `[[authenticator]]` for each, in "
+            "their order: see `docs/identity/README.md`. A reload may add and remove tables.",
+        .resize = [](Config& config,
+                     std::size_t count) { config.access.authenticators.resize(count); },
+        .size = [](const Config& config) { return config.access.authenticators.size(); },
+        .reloadable = true},
     Section{.name = "log", .help = "Lines in logfmt on standard error, times in UTC."},
     Section{.name = "tracing", .help = "Spans for OpenTelemetry: see `tracing.md`."},
     Section{.name = "storage",
@@ -128,7 +137,7 @@ const std::vector<Option>& all_options() {
     for (const std::span<const Option> rows :
          {general_option_rows(), listener_option_rows(), gateway_option_rows(),
           storage_option_rows(), cluster_option_rows(), limit_option_rows(),
-          connector_option_rows()}) {
+          connector_option_rows(), listener_name_rows(), authenticator_option_rows()}) {
       all.insert(all.end(), rows.begin(), rows.end());
     }
     std::ranges::stable_sort(

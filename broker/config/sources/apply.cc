@@ -66,7 +66,7 @@ std::string problem_text(const Option& option, const Setting& setting, const Err
     // The error already quotes the value.
     return fmt::format("{}: {}: {}", setting.origin, name, error.text);
   }
-  if (option.secret || option.name == "connector.url") {  // A URL may hold a token.
+  if (option.secret || option.may_hold_token()) {
     return fmt::format("{}: {} {}", setting.origin, name, error.text);
   }
   return fmt::format("{}: {} {}, not {}", setting.origin, name, error.text,

@@ -1,0 +1,26 @@
+// Finds what cannot be meant in the definition of an authenticator. The option table bounds single
+// options, and each kind checks its claims, body and files when it loads. The code is pure.
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "broker/connector/checks.h"
+#include "broker/login/definition.h"
+
+namespace godwit::login {
+
+using connector::Flaw;
+
+// `earlier` holds the authenticators before this one, and `listeners` the names of all listeners.
+// No text quotes a URL.
+[[nodiscard]] std::vector<Flaw> flaws_of(const Definition& definition,
+                                         std::span<const Definition> earlier,
+                                         std::span<const std::string> listeners);
+
+// Returns a flaw if the server is on another machine, and no certificate has to prove who it is.
+[[nodiscard]] std::optional<Flaw> unprotected_server(const Definition& definition);
+
+}  // namespace godwit::login
