@@ -71,9 +71,9 @@ ROOMS = {
     "fetch": Room("broker/login/kinds/fetch", ("os", "access", "crypto", "connector", "transfer", "login"),
                   ("curl", "openssl"), pure=False),
     "jwt": Room("broker/login/kinds/jwt", ("os", "access", "crypto", "login", "fetch"), ("nlohmann", "openssl"), pure=False),
-    "http_login": Room("broker/login/kinds/http", ("os", "mqtt", "access", "crypto", "login", "fetch"), ("nlohmann",), pure=False),
-    "sql_login": Room("broker/login/kinds/postgresql", ("os", "access", "crypto", "connector", "postgresql", "login", "fetch"),
-                      ("nlohmann", "pq"), pure=False),
+    "http_login": Room("broker/login/kinds/http", ("mqtt", "access", "login", "fetch"), ("nlohmann",), pure=False),
+    "sql_login": Room("broker/login/kinds/postgresql", ("mqtt", "access", "crypto", "connector", "postgresql", "login", "fetch"),
+                      ("nlohmann",), pure=False),
     "chain": Room("broker/login/chain", ("os", "access", "crypto", "front", "net", "login", "jwt", "http_login", "sql_login"),
                   pure=False),
     "admin": Room(

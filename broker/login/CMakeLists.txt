@@ -1,5 +1,5 @@
 add_room(login
-  SOURCES checks.cc claims.cc
-  HEADERS authenticator.h checks.h claims.h definition.h
+  SOURCES acceptance.cc checks.cc claims.cc
+  HEADERS acceptance.h authenticator.h checks.h claims.h definition.h
   MAY_USE base mqtt access connector
   PUBLIC_PACKAGES nlohmann_json::nlohmann_json)

@@ -1,5 +1,7 @@
 #include "broker/connector/kinds/postgresql/attempt.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 #include <vector>
@@ -16,6 +18,7 @@ using connector::Outgoing;
 constexpr std::size_t kDefaultBatchMessages = 500;
 // A batch ends with the message that brings its topics and payloads to this size.
 constexpr std::size_t kBatchBytesMax = std::size_t{4} << 20U;
+constexpr std::size_t kAnswerBytesMax = std::size_t{8} << 20U;
 
 // The timeouts free what a dead owner holds, even if no other owner follows.
 constexpr const char* kSetUpSession = R"(
@@ -188,10 +191,50 @@ class Writer {
   bool is_ready_ = false;
 };
 
+class PortWaiter final : public Waiter {
+ public:
+  explicit PortWaiter(connector::Port& port) : port_(port) {}
+  bool wait(Instant until, std::span<pollfd> others) override { return port_.wait(until, others); }
+  [[nodiscard]] Instant now() const override { return port_.now(); }
+
+ private:
+  connector::Port& port_;
+};
+
+Result<Target, Fault> target_of(const connector::Definition& definition, connector::Port& port) {
+  auto url = connector::parse_url(definition.url);
+  if (!url) {
+    return fail(Fault{"url " + url.error().text, true});
+  }
+  if (!definition.user.empty()) {
+    url->user = definition.user;
+  }
+  auto password = definition.password_file.empty() ? Result<std::string, Fault>()
+                                                   : port.secret(definition.password_file);
+  if (!password) {
+    return fail(password.error());
+  }
+  return Target{.url = std::move(*url),
+                .password = std::move(*password),
+                .ca_file = definition.ca_file,
+                .certificate_file = definition.certificate_file,
+                .key_file = definition.key_file,
+                // By this name the next owner finds the session. The server keeps 63 bytes of it.
+                .application_name = fmt::format(
+                    "godwit {} {:.39}", port.is_trial() ? "test" : port.life(), definition.name),
+                .timeout_seconds = definition.timeout_seconds,
+                .answer_bytes_max = kAnswerBytesMax};
+}
+
 }  // namespace
 
 Result<void, Fault> attempt(const connector::Definition& definition, connector::Port& port) {
-  Connection connection(definition, port);
+  const auto target = target_of(definition, port);
+  if (!target) {
+    return fail(target.error());
+  }
+  PortWaiter waiter(port);
+  Connection connection(*target, waiter);
   Fault fault = Writer(definition, connection, port).run();
   if (connection.is_stopped()) {
     return {};

@@ -10,7 +10,6 @@
 
 #include "base/check.h"
 #include "broker/connector/kinds/postgresql/lookup.h"
-#include "broker/connector/kinds/postgresql/settings.h"
 
 namespace godwit::postgresql {
 namespace {
@@ -48,7 +47,13 @@ void add_success(const PGresult* result, Reply& reply) {
   for (int i = 0; i < PQnparams(result); ++i) {
     reply.types.push_back(PQparamtype(result, i));
   }
-  if (PQntuples(result) > 0) {
+  reply.rows = static_cast<std::size_t>(PQntuples(result));
+  reply.columns.clear();
+  for (int i = 0; i < PQnfields(result); ++i) {
+    reply.columns.push_back({PQfname(result, i), PQftype(result, i),
+                             reply.rows == 0 || PQgetisnull(result, 0, i) != 0});
+  }
+  if (reply.rows > 0) {
     reply.row.clear();
     for (int i = 0; i < PQnfields(result); ++i) {
       reply.row.emplace_back(PQgetvalue(result, 0, i));
@@ -83,24 +88,21 @@ std::vector<const char*> Values::pointers() const {
   return all;
 }
 
-Connection::Connection(const connector::Definition& definition, connector::Port& port)
-    : definition_(definition), port_(port), handle_(nullptr, PQfinish) {}
+Connection::Connection(const Target& target, Waiter& waiter)
+    : target_(target), waiter_(waiter), handle_(nullptr, PQfinish) {}
 
 Result<void, Fault> Connection::open() {
-  const auto url = connector::parse_url(definition_.url);
-  if (!url) {
-    return fail(Fault{"url " + url.error().text, true});
-  }
-  host_ = url->endpoint.text();
-  const auto settings = settings_of(definition_, *url, port_);
+  host_ = target_.url.endpoint.text();
+  const auto settings = settings_of(target_);
   if (!settings) {
     return fail(settings.error());
   }
-  auto lookup = look_up(url->endpoint.host);
+  auto lookup = look_up(target_.url.endpoint.host);
+  deadline_ = waiter_.now() + std::chrono::seconds(target_.timeout_seconds);
   while (lookup.wait_for(std::chrono::milliseconds(10)) != std::future_status::ready) {
-    is_stopped_ = !port_.wait(port_.now());
-    if (is_stopped_) {
-      return fail(Fault{});
+    is_stopped_ = !waiter_.wait(waiter_.now(), {});
+    if (is_stopped_ || waiter_.now() >= deadline_) {
+      return fail(Fault{fmt::format("cannot connect to {}: the name lookup is too slow", host_)});
     }
   }
   const auto addresses = lookup.get();
@@ -170,7 +172,7 @@ Result<Reply, Fault> Connection::exchange() {
   begin_round();
   is_broken_ = is_broken_ || PQpipelineSync(handle) == 0;
   Reply reply;
-  // The port is served at least once, however fast the server is.
+  // The waiter is served at least once, however fast the server is.
   for (short awaited = POLLIN | POLLOUT; !is_broken_;) {
     const auto events = wait(awaited);
     if (!events) {
@@ -233,11 +235,11 @@ Result<Reply, Fault> Connection::demand(std::string_view doing) {
 
 Result<void, Fault> Connection::idle() {
   pollfd socket{.fd = PQsocket(handle_.get()), .events = POLLIN, .revents = 0};
-  is_stopped_ = !port_.wait(deadline_, {&socket, 1});
+  is_stopped_ = !waiter_.wait(deadline_, {&socket, 1});
   if (is_stopped_) {
     return fail(Fault{});
   }
-  if (socket.revents != 0 || port_.now() >= deadline_) {
+  if (socket.revents != 0 || waiter_.now() >= deadline_) {
     query("select");
     if (auto reply = demand("reach the database"); !reply) {
       return fail(reply.error());
@@ -247,26 +249,28 @@ Result<void, Fault> Connection::idle() {
 }
 
 void Connection::begin_round() {
-  deadline_ = port_.now() + std::chrono::seconds(definition_.timeout_seconds);
-  received_bytes_max_ =
-      received_bytes(handle_.get()) + kAnswerBytesMax + kEchoesMax * std::exchange(value_bytes_, 0);
+  deadline_ = waiter_.now() + std::chrono::seconds(target_.timeout_seconds);
+  received_bytes_max_ = received_bytes(handle_.get()) + target_.answer_bytes_max +
+                        kEchoesMax * std::exchange(value_bytes_, 0);
 }
 
 Result<short, Fault> Connection::wait(short events) {
-  if (port_.now() >= deadline_) {
+  if (waiter_.now() >= deadline_) {
     return fail(
-        Fault{fmt::format("{} does not answer within {} s", host_, definition_.timeout_seconds)});
+        Fault{fmt::format("{} does not answer within {} s", host_, target_.timeout_seconds)});
   }
   pollfd socket{.fd = PQsocket(handle_.get()), .events = events, .revents = 0};
-  is_stopped_ = !port_.wait(deadline_, {&socket, 1});
+  is_stopped_ = !waiter_.wait(deadline_, {&socket, 1});
   if (is_stopped_) {
     return fail(Fault{});
   }
   if ((socket.revents & POLLIN) != 0 && received_bytes(handle_.get()) > received_bytes_max_) {
-    return fail(Fault{fmt::format("{} answers with more than {} MiB; the statement need not return "
-                                  "anything",
-                                  host_, kAnswerBytesMax >> 20U),
-                      true});
+    const std::size_t kib = target_.answer_bytes_max >> 10U;
+    return fail(
+        Fault{fmt::format("{} answers with more than {} {}{}", host_,
+                          kib < 1'024 ? kib : kib >> 10U, kib < 1'024 ? "KiB" : "MiB",
+                          target_.must_write ? "; the statement need not return anything" : ""),
+              true});
   }
   return socket.revents;
 }

@@ -1,5 +1,5 @@
 // A Connection is one session of libpq in pipeline mode. It collects commands, exchanges them in
-// one round trip, and serves the port while it waits. Thread: the connector's.
+// one round trip, and waits only through its Waiter. One thread uses it.
 #pragma once
 
 #include <cstddef>
@@ -11,15 +11,14 @@
 #include <vector>
 
 #include "broker/connector/kinds/postgresql/server_error.h"
-#include "broker/connector/port.h"
+#include "broker/connector/kinds/postgresql/settings.h"
 
 struct pg_conn;
 
 namespace godwit::postgresql {
 
-// The answers of an exchange may have so many bytes, and kEchoesMax for each byte of its values,
-// because errors and RETURNING repeat those.
-inline constexpr std::size_t kAnswerBytesMax = std::size_t{8} << 20U;
+// The answers of an exchange may have the target's `answer_bytes_max`, and so many more for each
+// byte of its values, because errors and RETURNING repeat those.
 inline constexpr std::size_t kEchoesMax = 16;
 
 using TypeId = unsigned;
@@ -42,17 +41,34 @@ class Values {
   std::vector<int> formats_;
 };
 
+struct Column {
+  std::string name;
+  TypeId type = 0;
+  bool is_null = true;  // This concerns the first row.
+};
+
 struct Reply {
   std::size_t succeeded = 0;  // After these commands, `error` has cancelled the rest.
   std::optional<ServerError> error;
   std::vector<std::string> row;  // This is the first row of the last command that had rows.
   std::vector<TypeId> types;     // These come from `describe`.
+  // The following fields describe the last command that succeeded.
+  std::vector<Column> columns;
+  std::size_t rows = 0;
+};
+
+// These functions mean the same as those of connector::Port.
+class Waiter {
+ public:
+  virtual ~Waiter() = default;
+  [[nodiscard]] virtual bool wait(Instant until, std::span<pollfd> others) = 0;
+  [[nodiscard]] virtual Instant now() const = 0;
 };
 
 class Connection {
  public:
-  // The definition and the port outlive the connection.
-  Connection(const connector::Definition& definition, connector::Port& port);
+  // The target and the waiter outlive the connection.
+  Connection(const Target& target, Waiter& waiter);
 
   [[nodiscard]] Result<void, connector::Fault> open();
 
@@ -65,10 +81,10 @@ class Connection {
   [[nodiscard]] Result<Reply, connector::Fault> exchange();
   // Also makes a fault of the server's error, and quotes it: "cannot DOING: …".
   [[nodiscard]] Result<Reply, connector::Fault> demand(std::string_view doing);
-  // Waits for news of the port, and notices meanwhile if the server has gone.
+  // Waits for news of the waiter, and notices meanwhile if the server has gone.
   [[nodiscard]] Result<void, connector::Fault> idle();
 
-  // The port has ended the attempt, and the last fault means nothing else.
+  // The waiter has demanded a stop, and the last fault means nothing else.
   [[nodiscard]] bool is_stopped() const { return is_stopped_; }
 
  private:
@@ -79,8 +95,8 @@ class Connection {
   // Returns true at the end of the exchange.
   [[nodiscard]] bool collect(Reply& reply);
 
-  const connector::Definition& definition_;
-  connector::Port& port_;
+  const Target& target_;
+  Waiter& waiter_;
   std::string host_;
   std::unique_ptr<pg_conn, void (*)(pg_conn*)> handle_;
   Instant deadline_;

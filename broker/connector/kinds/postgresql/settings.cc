@@ -40,29 +40,28 @@ Result<void, Fault> mask_environment(Settings& settings) {
   return {};
 }
 
-Result<void, Fault> add_tls(const connector::Definition& definition, const connector::Url& url,
-                            Settings& settings) {
+Result<void, Fault> add_tls(const Target& target, Settings& settings) {
   constexpr std::string_view kKey = "sslmode=";
-  const std::string_view query = url.query;
+  const std::string_view query = target.url.query;
   if (!query.empty() && !query.starts_with(kKey)) {
     return fail(Fault{"url may have only ?sslmode=", true});
   }
-  const std::string& host = url.endpoint.host;
+  const std::string& host = target.url.endpoint.host;
   const bool is_local = host == "localhost" || host == "127.0.0.1" || host == "::1";
   const std::string_view usual = is_local ? "prefer" : "verify-full";
   std::string mode(query.empty() ? usual : query.substr(kKey.size()));
   std::string authorities = kNoFile;
-  if (!definition.ca_file.empty()) {
+  if (!target.ca_file.empty()) {
     mode = "verify-full";
-    authorities = definition.ca_file;
+    authorities = target.ca_file;
   } else if (mode.starts_with("verify-")) {
     mode = "verify-full";  // Anybody can get some certificate from a public authority.
     authorities = PQlibVersion() >= 160000 ? "system" : "/etc/ssl/certs/ca-certificates.crt";
   }
   settings["sslmode"] = mode;
   settings["sslrootcert"] = authorities;
-  settings["sslcert"] = definition.certificate_file.empty() ? kNoFile : definition.certificate_file;
-  settings["sslkey"] = definition.key_file.empty() ? kNoFile : definition.key_file;
+  settings["sslcert"] = target.certificate_file.empty() ? kNoFile : target.certificate_file;
+  settings["sslkey"] = target.key_file.empty() ? kNoFile : target.key_file;
   settings["sslcrl"] = kNoFile;
   settings["sslpassword"] = "none";  // Otherwise OpenSSL asks at the terminal.
   settings["gssencmode"] = "disable";
@@ -86,32 +85,24 @@ Result<std::string, Fault> text_of(const Settings& settings) {
 
 }  // namespace
 
-Result<std::string, Fault> settings_of(const connector::Definition& definition,
-                                       const connector::Url& url, connector::Port& port) {
+Result<std::string, Fault> settings_of(const Target& target) {
+  const connector::Url& url = target.url;
   const auto database = percent_decoded(url.path.empty() ? "" : url.path.substr(1));
   if (!database) {
     return fail(Fault{"url has a wrong %XX in its database", true});
   }
-  const std::string& user = definition.user.empty() ? url.user : definition.user;
-  Settings settings = {
-      {"host", url.endpoint.host},
-      {"port", std::to_string(url.endpoint.port)},
-      {"dbname", *database},
-      {"user", user.empty() ? "godwit" : user},
-      {"passfile", kNoFile},
-      {"client_encoding", "UTF8"},
-      {"target_session_attrs", "read-write"},
-      // By this name the next owner finds the session. The server keeps 63 bytes of it.
-      {"application_name",
-       fmt::format("godwit {} {:.39}", port.is_trial() ? "test" : port.life(), definition.name)}};
-  if (!definition.password_file.empty()) {
-    auto password = port.secret(definition.password_file);
-    if (!password) {
-      return password;
-    }
-    settings["password"] = std::move(*password);
+  Settings settings = {{"host", url.endpoint.host},
+                       {"port", std::to_string(url.endpoint.port)},
+                       {"dbname", *database},
+                       {"user", url.user.empty() ? "godwit" : url.user},
+                       {"passfile", kNoFile},
+                       {"client_encoding", "UTF8"},
+                       {"target_session_attrs", target.must_write ? "read-write" : "any"},
+                       {"application_name", target.application_name}};
+  if (!target.password.empty()) {
+    settings["password"] = target.password;
   }
-  if (auto added = add_tls(definition, url, settings); !added) {
+  if (auto added = add_tls(target, settings); !added) {
     return fail(added.error());
   }
   if (auto masked = mask_environment(settings); !masked) {

@@ -1,0 +1,14 @@
+// Makes an authenticator that asks a login service. It reads the named files, and uses no network.
+#pragma once
+
+#include <memory>
+
+#include "base/result.h"
+#include "broker/login/authenticator.h"
+
+namespace godwit::http_login {
+
+[[nodiscard]] Result<std::shared_ptr<const login::Authenticator>> load(
+    const login::Definition& definition);
+
+}  // namespace godwit::http_login

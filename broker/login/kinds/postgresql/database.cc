@@ -1,0 +1,91 @@
+#include "broker/login/kinds/postgresql/database.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "broker/login/kinds/postgresql/row.h"
+
+namespace godwit::sql_login {
+namespace {
+
+using connector::Fault;
+using postgresql::Reply;
+
+constexpr const char* kStatementName = "login";
+constexpr const char* kSetUpSession = R"(
+select set_config('statement_timeout', $1, false), set_config('bytea_output', 'hex', false),
+  set_config('tcp_keepalives_idle', '30', false))";
+
+// The prepared statement is gone, or a column has changed its type.
+bool is_stale(const postgresql::ServerError& error) {
+  return error.state == "26000" || error.state == "0A000";
+}
+
+}  // namespace
+
+Result<Reply, Failure> Database::look_up(const access::Credentials& credentials) {
+  for (bool may_repeat = connection_.has_value();; may_repeat = false) {
+    if (const auto opened = connection_ ? Result<void, Fault>() : open(); !opened) {
+      connection_.reset();
+      return fail(Failure{opened.error().text, true});
+    }
+    auto reply = run(credentials);
+    if (reply) {
+      return std::move(*reply);
+    }
+    if (!may_repeat || connection_ || reply.error().is_lasting || desk_.is_stopping()) {
+      return fail(Failure{reply.error().text});
+    }
+  }
+}
+
+Result<void, Fault> Database::open() {
+  postgresql::Connection& connection = connection_.emplace(target_, *this);
+  if (auto opened = connection.open(); !opened) {
+    return opened;
+  }
+  // The server gives up first, so that a slow query is not mistaken for a dead connection.
+  connection.query(kSetUpSession, {std::to_string(std::uint64_t{target_.timeout_seconds} * 800)});
+  connection.prepare(kStatementName, query_);
+  connection.describe(kStatementName);
+  const auto description = connection.demand("prepare the query");
+  if (!description) {
+    return fail(description.error());
+  }
+  if (const auto fits = check_shape(*description); !fits) {
+    return fail(Fault{fits.error().text});
+  }
+  takes_client_id_ = description->types.size() == 2;
+  return {};
+}
+
+Result<Reply, Fault> Database::run(const access::Credentials& credentials) {
+  postgresql::Values values{*credentials.user_name};
+  if (takes_client_id_) {
+    values.add(credentials.client_id, false);
+  }
+  connection_->execute(kStatementName, values);
+  auto reply = connection_->exchange();
+  if (!reply || (reply->error && is_stale(*reply->error))) {
+    connection_.reset();
+  }
+  if (reply && reply->error) {
+    return fail(Fault{reply->error->without_data().text});
+  }
+  return reply;
+}
+
+bool Database::wait(Instant until, std::span<pollfd> others) {
+  constexpr Duration kWaitMax = std::chrono::seconds(60);
+  std::vector<pollfd> all(others.begin(), others.end());
+  all.push_back({desk_.stop_descriptor(), POLLIN, 0});
+  const Instant from = now();
+  const auto longest =
+      std::chrono::ceil<std::chrono::milliseconds>(std::clamp(until, from, from + kWaitMax) - from);
+  poll(all.data(), all.size(), static_cast<int>(longest.count()));
+  std::copy_n(all.begin(), others.size(), others.begin());
+  return !desk_.is_stopping();
+}
+
+}  // namespace godwit::sql_login

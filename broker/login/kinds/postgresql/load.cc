@@ -1,0 +1,109 @@
+#include "broker/login/kinds/postgresql/load.h"
+
+#include <utility>
+
+#include "broker/login/kinds/fetch/files.h"
+#include "broker/login/kinds/postgresql/database.h"
+#include "broker/login/kinds/postgresql/row.h"
+#include "broker/mqtt/text/utf8.h"
+
+namespace godwit::sql_login {
+namespace {
+
+using login::Outcome;
+
+constexpr std::size_t kDefaultConnections = 2;
+constexpr std::size_t kConnectionsMax = 64;  // Each takes a thread.
+
+class SqlAuthenticator final : public login::Authenticator {
+ public:
+  SqlAuthenticator(login::Definition definition, postgresql::Target target, std::string digest)
+      : definition_(std::move(definition)),
+        target_(std::move(target)),
+        digest_(std::move(digest)) {}
+
+  [[nodiscard]] const login::Definition& definition() const override { return definition_; }
+  [[nodiscard]] std::string files_digest() const override { return digest_; }
+  [[nodiscard]] std::size_t threads() const override {
+    return definition_.requests_max == 0 ? kDefaultConnections : definition_.requests_max;
+  }
+
+  void serve(login::Desk& desk) const override {
+    Database database(target_, definition_.query, desk);
+    pollfd questions{desk.question_descriptor(), POLLIN, 0};
+    while (database.wait(kNever, {&questions, 1})) {
+      if (auto question = desk.take()) {
+        login::Answer answer = judge(question->credentials, database, desk);
+        desk.answer(std::move(question), std::move(answer));
+      }
+    }
+  }
+
+ private:
+  login::Answer judge(const access::Credentials& credentials, Database& database,
+                      login::Desk& desk) const {
+    // libpq would cut a name at a zero byte, and so find another user's row.
+    if (mqtt::find_invalid_utf8(*credentials.user_name) ||
+        mqtt::find_invalid_utf8(credentials.client_id)) {
+      return {Outcome::kRefused, "the user name or client id is not UTF-8, or has a zero byte"};
+    }
+    const auto reply = database.look_up(credentials);
+    if (desk.is_stopping()) {
+      return {Outcome::kUnavailable, "the authenticator is stopping"};
+    }
+    login::Answer answer = reply ? answer_of(*reply, definition_, credentials)
+                                 : login::Answer{Outcome::kUnavailable, reply.error().text};
+    desk.report(answer.outcome == Outcome::kUnavailable ? answer.cause : "");
+    if (!reply && reply.error().concerns_all) {
+      desk.fail_waiting(answer.cause);
+    }
+    return answer;
+  }
+
+  login::Definition definition_;
+  postgresql::Target target_;
+  std::string digest_;
+};
+
+}  // namespace
+
+Result<std::shared_ptr<const login::Authenticator>> load(const login::Definition& definition) {
+  const std::string& query = definition.query;
+  if (query.find("$1") == std::string::npos || query.find('\0') != std::string::npos) {
+    return fail(
+        Error{"query must have $1 for the user name, and no zero byte; write $1 for "
+              "${username} and $2 for ${clientid}"});
+  }
+  if (definition.requests_max > kConnectionsMax) {
+    return fail(Error{"requests_max may be at most " + std::to_string(kConnectionsMax) +
+                      " for PostgreSQL"});
+  }
+  auto url = connector::parse_url(definition.url);
+  if (!url) {
+    return fail(Error{"url " + url.error().text});
+  }
+  const auto texts = fetch::read_tls_files(definition);
+  if (!texts) {
+    return fail(texts.error());
+  }
+  const auto password = fetch::read_secret("password_file", definition.password_file);
+  if (!password) {
+    return fail(password.error());
+  }
+  postgresql::Target target{.url = std::move(*url),
+                            .password = *password,
+                            .ca_file = definition.ca_file,
+                            .certificate_file = definition.certificate_file,
+                            .key_file = definition.certificate_key_file,
+                            .application_name = "godwit login " + definition.name,
+                            .must_write = false,
+                            .timeout_seconds = definition.timeout_seconds,
+                            .answer_bytes_max = kResultBytesMax};
+  if (const auto settings = postgresql::settings_of(target); !settings) {
+    return fail(Error{settings.error().text});
+  }
+  return std::make_shared<const SqlAuthenticator>(definition, std::move(target),
+                                                  fetch::digest_of(*texts, *password));
+}
+
+}  // namespace godwit::sql_login

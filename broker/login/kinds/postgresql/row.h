@@ -1,0 +1,20 @@
+// Decides what the result of the login query means. No cause quotes a value. The code is pure.
+#pragma once
+
+#include <cstddef>
+
+#include "broker/connector/kinds/postgresql/connection.h"
+#include "broker/login/authenticator.h"
+
+namespace godwit::sql_login {
+
+inline constexpr std::size_t kResultBytesMax = std::size_t{64} << 10U;
+
+// Checks the parameters and columns that the server reports for the prepared query.
+[[nodiscard]] Result<void> check_shape(const postgresql::Reply& description);
+// Takes as long as the row's hash demands.
+[[nodiscard]] login::Answer answer_of(const postgresql::Reply& reply,
+                                      const login::Definition& definition,
+                                      const access::Credentials& credentials);
+
+}  // namespace godwit::sql_login
