@@ -130,7 +130,7 @@ void log_durability(const Log& log, const config::Config& config) {
     return;
   }
   log.info("durability", {{"level", "quorum-fsync"}, {"directory", config.storage.directory}});
-  const std::vector<std::string> names = listener_names(config.listeners);
+  const std::vector<std::string> names = listener_kinds(config.listeners);
   const std::vector<config::Durability> levels = listener_durabilities(config.listeners);
   for (std::size_t i = 0; i < names.size(); ++i) {
     if (levels[i] == config::Durability::kMemory) {

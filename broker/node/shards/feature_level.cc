@@ -45,7 +45,7 @@ admin::LevelRise NodeShards::raise_level() {
   if (level < membership::kScaleLevel) {
     mark_store();
     shard_server_.shards().raise_level(membership::kScaleLevel);
-    has_scale_level_ = true;
+    cluster_.reach_scale_level();
     membership_log_.level_raised(membership::kScaleLevel);
   }
   return {.level = level, .has_begun = true, .is_done = level >= membership::kScaleLevel};

@@ -104,6 +104,9 @@ NodeShards::NodeShards(ShardStore& store, const config::Config& config, const Lo
         .cycle = disk->cycle(), .end_keeper = *disk, .receiver = *this, .clock = clock_});
     cluster_.set_lacks_space(disk->lacks_space());
   }
+  if (store.on_disk() == nullptr || identity_.level >= membership::kScaleLevel) {
+    cluster_.reach_scale_level();
+  }
   // The very first status has the address, because the next node of a rollout stops right after it.
   // An edge node names it when it is ready.
   const records::Rebalancing reachable{.client_address =

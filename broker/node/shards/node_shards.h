@@ -91,8 +91,6 @@ class NodeShards final : private CommitReceiver,
   [[nodiscard]] bool is_on_edge() const { return identity_.is_edge; }
   // Returns whether the stored state gives each shard three copies. Thread: any.
   [[nodiscard]] bool is_spread() const { return is_spread_; }
-  // Returns whether the shards may store what the releases cannot read. Thread: any.
-  [[nodiscard]] bool has_scale_level() const { return has_scale_level_; }
   // Returns null for a node that is alone.
   [[nodiscard]] NodePeers* peers() { return peers_.get(); }
   [[nodiscard]] ClusterView& cluster() { return cluster_; }
@@ -168,8 +166,6 @@ class NodeShards final : private CommitReceiver,
   std::atomic<admin::Readiness> readiness_ = admin::Readiness::kReady;
   std::atomic<bool> is_over_ = false;  // The stopping shard server has finished all its work.
   std::atomic<bool> is_spread_ = false;
-  std::atomic<bool> has_scale_level_ =
-      store_.on_disk() == nullptr || identity_.level >= membership::kScaleLevel;
   ClusterView cluster_;
   MembershipLog membership_log_;
   shard_server::StoredProgress at_start_;

@@ -365,7 +365,7 @@ void NodeShards::follow(const shard_server::Acquaintances& known) {
   }
   is_spread_ = record.state && record.state->is_spread();
   if (record.state && record.state->level() >= membership::kScaleLevel) {
-    has_scale_level_ = true;
+    cluster_.reach_scale_level();
   }
   membership_log_.changed(record);
   peers_->follow(known);
