@@ -146,6 +146,7 @@ Result<void> read_roles(const json& value, std::string_view source, access::Gran
       terms.roles.emplace_back(rest.substr(0, rest.find(' ')));
       rest.remove_prefix(std::min(rest.size(), terms.roles.back().size() + 1));
     }
+    std::erase(terms.roles, "");
   } else if (value.is_array() && std::ranges::all_of(value, &json::is_string)) {
     value.get_to(terms.roles);
   } else if (!value.is_null()) {

@@ -1,6 +1,7 @@
 #include "broker/login/kinds/jwt/judge.h"
 
 #include <algorithm>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -101,11 +102,15 @@ const json& find_claim(const json& claims, std::string_view name) {
   return *value;
 }
 
+std::pair<std::string_view, std::string_view> name_and_claim(std::string_view entry) {
+  const std::string_view name = entry.substr(0, entry.find('='));
+  return {name, name == entry ? entry : entry.substr(name.size() + 1)};
+}
+
 Result<void> read_terms(const json& claims, const login::Definition& definition,
                         access::GrantTerms& terms) {
   for (const std::string_view entry : definition.attribute_claims) {
-    const std::string_view name = entry.substr(0, entry.find('='));
-    const std::string_view claim = name == entry ? entry : entry.substr(name.size() + 1);
+    const auto [name, claim] = name_and_claim(entry);
     if (auto read = login::read_attribute(name, find_claim(claims, claim), claim, terms); !read) {
       return read;
     }
@@ -140,6 +145,23 @@ Judgement judge_claims(const json& claims, const login::Definition& definition, 
 }
 
 }  // namespace
+
+Result<void> check_attribute_claims(const login::Definition& definition) {
+  if (definition.attribute_claims.size() > access::kGrantEntriesMax) {
+    return fail(Error{"attribute_claims has more than " + std::to_string(access::kGrantEntriesMax) +
+                      " entries"});
+  }
+  std::set<std::string_view> names;
+  for (const std::string& entry : definition.attribute_claims) {
+    const auto [name, claim] = name_and_claim(entry);
+    if (!access::is_attribute_name(name) || claim.empty() || !names.insert(name).second) {
+      return fail(Error{
+          "attribute_claims: write \"" + entry +
+          "\" as NAME=CLAIM, with a distinct name of 1 to 64 of the characters a-z A-Z 0-9 _ - ."});
+    }
+  }
+  return {};
+}
 
 Judgement judge(std::string_view password, const login::Definition& definition, const KeySet& set,
                 std::uint64_t milliseconds_since_1970) {

@@ -19,6 +19,9 @@ struct Judgement {
   bool may_need_newer_keys = false;  // The token is refused, but a new key could change that.
 };
 
+// Fails if `attribute_claims` could never yield a valid grant.
+[[nodiscard]] Result<void> check_attribute_claims(const login::Definition& definition);
+
 [[nodiscard]] Judgement judge(std::string_view password, const login::Definition& definition,
                               const KeySet& set, std::uint64_t milliseconds_since_1970);
 

@@ -11,6 +11,7 @@
 #include "base/os/user_file.h"
 #include "broker/login/kinds/fetch/fetcher.h"
 #include "broker/login/kinds/fetch/files.h"
+#include "broker/login/kinds/jwt/judge.h"
 #include "broker/login/kinds/jwt/verifier.h"
 
 namespace godwit::jwt {
@@ -125,6 +126,9 @@ Result<KeySource> load_file(const login::Definition& definition) {
 }  // namespace
 
 Result<std::shared_ptr<const login::Authenticator>> load(const login::Definition& definition) {
+  if (const auto checked = check_attribute_claims(definition); !checked) {
+    return fail(checked.error());
+  }
   auto source = definition.jwks_url.empty() ? load_file(definition) : load_provider(definition);
   if (!source) {
     return fail(source.error());
