@@ -194,12 +194,21 @@ void take_control(Parts& parts, const ControlMail& mail, Instant now) {
 }
 
 void connection_due(Parts& parts, Connection& connection, Instant now) {
+  if (connection.login != nullptr && connection.is<Open>()) {
+    if (now >= connection.login->end.disconnect_at) {
+      parts.lifecycle.expire(connection);
+      return;
+    }
+    if (now < connection.timer_armed) {
+      return;  // A renewal with an earlier end has replaced this entry of the wheel.
+    }
+  }
   const Instant armed = std::exchange(connection.timer_armed, kNever);
   if (!connection.has_client()) {
     return;
   }
   if (now - armed >= kStandstill) {
-    parts.timers.arm(connection, now + kStandstill);
+    parts.timers.arm_login(connection, now, now + kStandstill);
     return;
   }
   const session::SessionLimits& limits = parts.settings.limits;
@@ -228,8 +237,8 @@ void connection_due(Parts& parts, Connection& connection, Instant now) {
   const Instant due = keep_alive_deadline(connection);
   if (now >= due) {
     parts.lifecycle.disconnect(connection, ReasonCode::kKeepAliveTimeout);  // MQTT-3.1.2-22
-  } else if (due != kNever) {
-    parts.timers.arm(connection, due);
+  } else {
+    parts.timers.arm_login(connection, now, due);
   }
 }
 

@@ -139,6 +139,9 @@ void done(Parts& parts, ShardWaiter waiter, Instant now) {
     case ShardWaiter::Kind::kArrival:
       parts.publish_order.end_wait(waiter.number, true);
       break;
+    case ShardWaiter::Kind::kRenewal:
+      parts.auth_flow.stored(parts.connections.find(records::ConnectionNumber(waiter.number)));
+      break;
     case ShardWaiter::Kind::kOpen:  // The Opened event carries the result.
     case ShardWaiter::Kind::kGroup:
     case ShardWaiter::Kind::kSession:
@@ -172,6 +175,7 @@ void refused(Parts& parts, ShardWaiter waiter, Instant now) {
     case ShardWaiter::Kind::kSubscribe:
       parts.subscribe_replies.not_committed(waiter.number);
       break;
+    case ShardWaiter::Kind::kRenewal:
     case ShardWaiter::Kind::kSession:
       disconnect(parts, parts.connections.find(records::ConnectionNumber(waiter.number)));
       break;

@@ -12,4 +12,4 @@ add_room(records
           peers/peer_batch.h peers/peer_batch_codec.h
           protobuf/field_reader.h protobuf/proto_bytes.h protobuf/scratch.h
           rows/keys.h rows/packed.h rows/row.h rows/row_codec.h
-  MAY_USE base mqtt proto)
+  MAY_USE base mqtt access proto)

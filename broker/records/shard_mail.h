@@ -274,6 +274,7 @@ struct WillToMatch {
   std::string user_name;  // The user as whom the will is published.
   std::string record;
   bool by_password = false;  // No certificate has proven the user name.
+  access::Grant grant = {};
 };
 
 using Answer = std::variant<Done, Refused, Told, Delivered, RouteTold, RetainedTold, NodeRouteTold,

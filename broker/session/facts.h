@@ -13,6 +13,7 @@
 #include <string_view>
 #include <vector>
 
+#include "broker/access/grant.h"
 #include "broker/mqtt/codec/packet.h"
 
 namespace godwit::session {
@@ -61,6 +62,10 @@ struct QueueFacts {
   std::optional<std::uint64_t> dropped;  // Only a shard counts what a full queue has dropped.
 };
 
+[[nodiscard]] inline std::optional<std::string> authenticator_of(const access::Grant& grant) {
+  return grant.empty() ? std::nullopt : std::optional(grant->authenticator);
+}
+
 struct SessionFacts {
   std::string client_id;
   std::string user;  // It is empty for an anonymous client.
@@ -73,6 +78,10 @@ struct SessionFacts {
   std::optional<std::uint64_t> expires_in_seconds;
   std::uint64_t subscriptions = 0;
   QueueFacts queue;
+  std::optional<std::string> authenticator = {};
+  // Lists leave out the next two fields, so they do not travel between nodes.
+  access::Grant grant = {};
+  std::uint64_t login_end_milliseconds = 0;  // The end counts from 1970, and 0 means none.
 };
 
 struct ConnectionFacts {
@@ -90,6 +99,7 @@ struct ConnectionFacts {
   std::uint64_t unsent_bytes_max = 0;
   std::optional<std::uint32_t> maximum_packet_size;
   std::optional<std::string> input_waits_for;  // The broker reads nothing from the client.
+  std::optional<std::string> authenticator = {};
 };
 
 // Says how a connection has ended, or why it was refused.

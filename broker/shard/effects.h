@@ -94,6 +94,7 @@ struct Dropped {
 struct Effects {
   std::vector<Event> events;
   std::vector<Delivery> deliveries;
+  std::vector<records::SessionNumber> regranted;  // These sessions have another grant now.
   Dropped dropped;
   std::uint64_t returned = 0;  // Messages that came straight to a member and went to its group.
   std::uint64_t dead_letters = 0;
@@ -107,6 +108,7 @@ struct Effects {
   void clear() {
     events.clear();
     deliveries.clear();
+    regranted.clear();
     dropped = {};
     returned = 0;
     dead_letters = 0;

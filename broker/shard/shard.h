@@ -128,6 +128,7 @@ class Shard {
   void operator()(const records::Purge& purge);
   void operator()(const records::Enrolment& enrolment);
   void operator()(const records::Requeue& requeue);
+  void operator()(const records::Renew& renew);
 
   void begin_entry(records::ShardTime time, std::size_t entry_bytes);
   // Makes the connection of `open` the owner of the session.
@@ -139,9 +140,9 @@ class Shard {
   // Starts to serve the session's connection, once no former owner can act for the session.
   void begin_connection(DurableSession& session);
   void end_connection(DurableSession& session, bool keeps_will);
-  void arm_will(DurableSession& session, const std::optional<records::Will>& will);
   // Schedules the will of a connection that has ended without a DISCONNECT from its client.
-  void leave_will(DurableSession& session, const records::WillRow& will, records::ShardTime due);
+  void leave_will(DurableSession& session, const records::WillRow& will, const access::Grant& grant,
+                  records::ShardTime due);
   // Notes that the will has arrived at one of its destinations.
   void will_arrived(records::WillNumber number);
   // Ends a session, which must have no former owners left (P-9).

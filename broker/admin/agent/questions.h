@@ -33,10 +33,11 @@ GODWIT_FIELDS(session::SubscriptionFacts, filter, qos, no_local, retain_as_publi
 GODWIT_FIELDS(session::QueueFacts, messages, bytes, messages_max, bytes_max, in_flight,
               in_flight_max, sends_at_once, dropped);
 GODWIT_FIELDS(session::SessionFacts, client_id, user, connected, node, shard,
-              expiry_interval_seconds, absent_seconds, expires_in_seconds, subscriptions, queue);
+              expiry_interval_seconds, absent_seconds, expires_in_seconds, subscriptions, queue,
+              authenticator);
 GODWIT_FIELDS(session::ConnectionFacts, client_id, user, node, address, protocol, connected_seconds,
               idle_seconds, keep_alive_seconds, session_expiry_seconds, subscriptions, unsent_bytes,
-              unsent_bytes_max, maximum_packet_size, input_waits_for);
+              unsent_bytes_max, maximum_packet_size, input_waits_for, authenticator);
 GODWIT_FIELDS(session::ClosingFacts, node, address, by, reason, detail, milliseconds_ago);
 GODWIT_FIELDS(session::WillFacts, message, delay_seconds);
 GODWIT_FIELDS(session::QueuedFacts, state, packet_id, message);
@@ -52,6 +53,27 @@ GODWIT_FIELDS(Nothing, ok);
 
 // --- one client ----------------------------------------------------------------------------------
 
+// Describes the login of a client that an authenticator has accepted.
+struct LoginFacts {
+  std::string authenticator;
+  std::vector<std::string> roles = {};
+  std::vector<std::string> attributes = {};            // Each is NAME=VALUE. No name contains `=`.
+  std::optional<std::vector<std::string>> rules = {};  // A login need not bring a list.
+  bool is_superuser = false;
+  std::optional<std::string> ends = {};  // The time is in UTC, as RFC 3339 writes it.
+};
+GODWIT_FIELDS(LoginFacts, authenticator, roles, attributes, rules, is_superuser, ends);
+
+// Says why the holder of a grant may use a topic, or may not.
+struct RightsFacts {
+  std::string authenticator;
+  bool allowed = false;
+  std::optional<std::string> rule = {};
+  bool is_of_login = false;              // The rule came with the login, not from the operator.
+  std::vector<std::string> claims = {};  // The rule rests on these claims, fields or columns.
+};
+GODWIT_FIELDS(RightsFacts, authenticator, allowed, rule, is_of_login, claims);
+
 // This is what a front or a shard has of a session.
 struct Holding {
   session::SessionFacts session;
@@ -63,9 +85,12 @@ struct Holding {
   // The rules of this node say whether the client may see the topic of the question.
   bool may_see = true;
   std::optional<std::string> rule;
+  std::optional<RightsFacts> rights = {};
+  std::string grant = {};  // This is the result of grant_to_text.
+  std::optional<LoginFacts> login = {};
 };
 GODWIT_FIELDS(Holding, session, holds_state, will, subscriptions, more_after, messages, may_see,
-              rule);
+              rule, rights, grant, login);
 
 // These say why a node has dropped QoS 0 messages between nodes within kLinkDropsTime.
 struct LinkDrops {

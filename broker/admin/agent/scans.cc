@@ -4,6 +4,9 @@
 #include <tuple>
 #include <utility>
 
+#include "base/encoding/base64.h"
+#include "broker/access/rules/rule.h"
+#include "broker/connector/field.h"
 #include "broker/session/tracing/traces.h"
 
 namespace godwit::admin {
@@ -39,6 +42,30 @@ bool scan_slice(session::SessionDirectory& directory, Scan& scan, const Take& ta
     }
   }
   return slot < end;
+}
+
+std::optional<LoginFacts> describe_login(const access::Grant& grant,
+                                         std::uint64_t end_milliseconds) {
+  constexpr std::uint64_t kEndOfYear9999 = 253'402'300'799'999;
+  if (grant.empty()) {
+    return std::nullopt;
+  }
+  LoginFacts facts{.authenticator = grant->authenticator,
+                   .roles = grant->roles,
+                   .is_superuser = grant->is_superuser};
+  for (const access::GrantTerms::Attribute& attribute : grant->attributes) {
+    facts.attributes.push_back(attribute.name + "=" + attribute.value);
+  }
+  if (!grant->rules_source.empty()) {
+    facts.rules.emplace();
+    for (const access::Permission& rule : grant->rules) {
+      facts.rules->push_back(access::line_of(rule));
+    }
+  }
+  if (end_milliseconds != 0) {
+    facts.ends = connector::time_text(std::min(end_milliseconds, kEndOfYear9999));
+  }
+  return facts;
 }
 
 }  // namespace
@@ -131,11 +158,14 @@ Holding look_at(const session::SessionView& view, const LookQuestion& question,
   Holding holding{.session = view.facts(),
                   .holds_state = view.holds_state(),
                   .will = view.will(question.payload_bytes_max)};
+  holding.grant = grant_to_text(holding.session.grant);
+  holding.login = describe_login(holding.session.grant, holding.session.login_end_milliseconds);
   const auto topic = mqtt::TopicName::from_checked(question.topic);
   if (!topic.empty()) {
-    const access::Principal principal{TenantId(), holding.session.user};
+    const access::Principal principal{TenantId(), holding.session.user, holding.session.grant};
     const access::Subject subject{principal, question.client_id};
     holding.may_see = policy.authorize(subject, access::Action::kSubscribe, topic);
+    holding.rights = describe_rights(policy, subject, access::Action::kSubscribe, topic);
     holding.rule = policy.deciding_rule(subject, access::Action::kSubscribe, topic);
   }
   if (!holding.holds_state) {
@@ -159,6 +189,31 @@ Holding look_at(const session::SessionView& view, const LookQuestion& question,
     holding.subscriptions.push_back(std::move(one));
   }
   return holding;
+}
+
+std::optional<RightsFacts> describe_rights(const access::Policy& policy,
+                                           const access::Subject& subject, access::Action action,
+                                           mqtt::TopicName topic) {
+  const access::Grant& grant = subject.principal.grant;
+  if (grant.empty()) {
+    return std::nullopt;
+  }
+  RightsFacts facts{grant->authenticator, policy.authorize(subject, action, topic)};
+  if (const auto decision = policy.decision(subject, action, topic)) {
+    facts.rule = decision->rule;
+    facts.is_of_login = decision->is_of_grant;
+    facts.claims = decision->sources;
+  }
+  return facts;
+}
+
+std::string grant_to_text(const access::Grant& grant) {
+  return to_base64(as_bytes(grant.encoded()));
+}
+
+access::Grant grant_from_text(std::string_view text) {
+  const auto bytes = from_base64(text);
+  return access::Grant::decode(bytes ? as_text(*bytes) : text);
 }
 
 }  // namespace godwit::admin

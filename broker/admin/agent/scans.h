@@ -74,4 +74,14 @@ void keep_later(std::optional<session::ClosingFacts>& kept,
 [[nodiscard]] Holding look_at(const session::SessionView& view, const LookQuestion& question,
                               const access::Policy& policy);
 
+// Returns nothing for a subject without a grant.
+[[nodiscard]] std::optional<RightsFacts> describe_rights(const access::Policy& policy,
+                                                         const access::Subject& subject,
+                                                         access::Action action,
+                                                         mqtt::TopicName topic);
+
+// A grant travels in a reply as Base64. Any other text gives a grant that allows nothing.
+[[nodiscard]] std::string grant_to_text(const access::Grant& grant);
+[[nodiscard]] access::Grant grant_from_text(std::string_view text);
+
 }  // namespace godwit::admin

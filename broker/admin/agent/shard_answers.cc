@@ -60,7 +60,7 @@ std::optional<std::uint32_t> add_remains(const ReplicaView& replica, std::uint32
     const shard::DurableSession* its = view != nullptr && view->user() == user
                                            ? shard.sessions().find(TenantId(), view->client_id())
                                            : nullptr;
-    if (its != nullptr && its->row.by_certificate != true) {
+    if (its != nullptr && its->row.by_certificate != true && its->row.login.grant.empty()) {
       ++remains.left;
       if (!its->connected() && remains.absent.size() < UserRemains::kAbsentMax) {
         remains.absent.push_back({its->number.value(), its->row.epoch.value()});
@@ -71,7 +71,7 @@ std::optional<std::uint32_t> add_remains(const ReplicaView& replica, std::uint32
     return end;
   }
   shard.wills().for_each_unpublished([&](auto /*number*/, const records::DueWillRow& will) {
-    remains.left += will.user_name == user && will.due <= replica.now ? 1 : 0;
+    remains.left += will.user_name == user && will.grant.empty() && will.due <= replica.now ? 1 : 0;
   });
   return std::nullopt;
 }
@@ -131,9 +131,12 @@ Outcome<Addressee> ShardAnswers::to(const AddresseeQuestion& question) {
   const auto visited = visits_.shard(shard_, [&](const ReplicaView& view) {
     if (const auto* session = view.shard->sessions().find(TenantId(), question.client_id)) {
       const records::SessionRow& row = session->row;
-      addressee = {session->number.value(), row.user_name, row.requeued,
+      addressee = {session->number.value(),
+                   row.user_name,
+                   row.requeued,
                    rest(row.queue_messages_max, session->queue.size()),
-                   rest(row.queue_bytes_max, row.queued_bytes)};
+                   rest(row.queue_bytes_max, row.queued_bytes),
+                   grant_to_text(row.login.grant)};
     }
   });
   return after(visited, addressee);

@@ -96,8 +96,9 @@ struct Addressee {
   std::uint64_t requeued = 0;
   std::uint64_t messages_free = 0;
   std::uint64_t bytes_free = 0;
+  std::string grant = {};  // This is the result of grant_to_text.
 };
-GODWIT_FIELDS(Addressee, session, user, requeued, messages_free, bytes_free);
+GODWIT_FIELDS(Addressee, session, user, requeued, messages_free, bytes_free, grant);
 
 struct AddresseeQuestion {
   using Reply = Addressee;

@@ -1,5 +1,6 @@
 #include "broker/front/connections/auth_flow.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/check.h"
@@ -24,7 +25,18 @@ ReasonCode reason_of_failure(access::AuthenticationVerdict verdict) {
   return try_later ? ReasonCode::kServerBusy : ReasonCode::kNotAuthorized;
 }
 
+// Counts a renewal. Returns false if the client has asked for too many.
+bool may_renew(Reauthentication& again, Instant now) {
+  again.paid_until = std::max(again.paid_until, now) + kRenewalInterval;
+  return again.paid_until <= now + kRenewalsAtOnceMax * kRenewalInterval;
+}
+
 }  // namespace
+
+AuthFlow::AuthFlow(const Needs& needs, MetricSheet& metrics)
+    : needs_(needs),
+      renewed_(&metrics.add({MetricKind::kCounter, "godwit_logins_renewed_total",
+                             "Logins that a client has renewed with AUTH."})) {}
 
 void AuthFlow::ask_for_more(Connection& connection, access::AuthenticationResult result) {
   auto* waiting = std::get_if<Authenticating>(&connection.state);
@@ -87,13 +99,19 @@ void AuthFlow::authenticate_again(Connection& connection, const mqtt::Frame& fra
     needs_.lifecycle.malformed(connection, packet.error());
     return;
   }
-  Reauthentication* again = connection.reauthentication.get();
+  Reauthentication* again = connection.login != nullptr ? connection.login->again.get() : nullptr;
   // MQTT-4.12.0-7: AUTH needs a method in CONNECT. MQTT-4.12.1-1: 0x19 begins, 0x18 continues.
   const bool begins = packet->reason_code == ReasonCode::kReAuthenticate;
   const Phase expected = begins ? Phase::kNone : Phase::kAnswered;
   if (again == nullptr || !names(*packet, again->method) || again->phase != expected) {
     needs_.lifecycle.disconnect(connection, ReasonCode::kProtocolError,
                                 "AUTH that does not belong here");
+    return;
+  }
+  if (begins && !connection.slot()->session.principal.grant.empty() &&
+      !may_renew(*again, needs_.now)) {
+    needs_.lifecycle.disconnect(connection, ReasonCode::kQuotaExceeded,
+                                "the client renews its login too often");
     return;
   }
   again->phase = Phase::kAsked;
@@ -103,22 +121,69 @@ void AuthFlow::authenticate_again(Connection& connection, const mqtt::Frame& fra
 }
 
 void AuthFlow::authenticated_again(Connection& connection, access::AuthenticationResult result) {
-  Reauthentication& again = *connection.reauthentication;
+  Reauthentication& again = *connection.login->again;
+  SessionSlot& slot = *connection.slot();
   const bool goes_on = result.verdict == access::AuthenticationVerdict::kContinue;
   // P-17: the session belongs to one principal, and no other principal may use it.
   const bool same = result.verdict == access::AuthenticationVerdict::kAccepted &&
-                    result.principal == connection.slot()->session.principal;
+                    result.principal == slot.session.principal &&
+                    result.principal.grant.empty() == slot.session.principal.grant.empty();
   if (!goes_on && !same) {
-    needs_.log.client_event(
-        LogLevel::kInfo, "reauthentication_refused",
-        {{"peer", connection.address}, {"client", connection.slot()->session.key.client_id}});
+    needs_.log.client_event(LogLevel::kInfo, "reauthentication_refused",
+                            {{"peer", connection.address},
+                             {"client", slot.session.key.client_id},
+                             {"detail", result.cause}});
     needs_.lifecycle.disconnect(connection, reason_of_failure(result.verdict));
     return;
   }
-  again.phase = goes_on ? Phase::kAnswered : Phase::kNone;
   again.exchange = std::move(result.exchange);
-  const ReasonCode reason = goes_on ? ReasonCode::kContinueAuthentication : ReasonCode::kSuccess;
-  if (!send(connection, reason, again.method, result.data)) {
+  if (same && !result.principal.grant.empty() && renew(slot, result)) {
+    again.phase = Phase::kStoring;
+    again.last_data = std::move(result.data);
+    return;
+  }
+  answer(connection, goes_on ? ReasonCode::kContinueAuthentication : ReasonCode::kSuccess,
+         result.data);
+}
+
+bool AuthFlow::renew(SessionSlot& slot, const access::AuthenticationResult& result) {
+  renewed_->increment();
+  const access::LoginEnd old_end = std::exchange(slot.connection->login->end, result.end);
+  needs_.timers.arm_login(*slot.connection, needs_.now);
+  if (slot.session.principal.grant != result.principal.grant) {
+    slot.session.principal.grant = result.principal.grant;
+    needs_.long_fanouts.authorize_again();
+    if (slot.retained_reads != nullptr) {
+      needs_.retained.authorize_again();
+    }
+    needs_.subscriptions.authorize_again(slot);
+  } else if (old_end.milliseconds_since_1970 == result.end.milliseconds_since_1970) {
+    return false;
+  }
+  if (slot.in_shard == nullptr) {
+    return false;
+  }
+  // A registered client has neither queue nor will. Its shard gets the login with the session.
+  if (slot.is_registered()) {
+    slot.in_shard->is_renewed = true;
+    return false;
+  }
+  needs_.link.request(slot.in_shard->shard, renewal_of(slot),
+                      {ShardWaiter::Kind::kRenewal, slot.in_shard->connection.value()});
+  return true;
+}
+
+void AuthFlow::stored(Connection* connection) {
+  if (connection != nullptr && connection->is<Open>()) {
+    answer(*connection, ReasonCode::kSuccess,
+           std::exchange(connection->login->again->last_data, {}));
+  }
+}
+
+void AuthFlow::answer(Connection& connection, ReasonCode reason, const Bytes& data) {
+  Reauthentication& again = *connection.login->again;
+  again.phase = reason == ReasonCode::kSuccess ? Phase::kNone : Phase::kAnswered;
+  if (!send(connection, reason, again.method, data)) {
     needs_.lifecycle.disconnect(connection, ReasonCode::kPacketTooLarge);
   }
 }

@@ -162,13 +162,14 @@ void ConnectFlow::authenticated(Connection& connection, access::AuthenticationRe
     refusal = ReasonCode::kNotAuthorized;  // That user has all rights.
   }
   if (refusal != ReasonCode::kSuccess) {
-    needs_.lifecycle.refuse(connection, refusal);
+    needs_.lifecycle.refuse(connection, client_id_of(connection), refusal, {}, result.cause);
     return;
   }
   std::unique_ptr<PendingConnect> pending = std::move(waiting->connect);
   pending->key = session::make_key(needs_.settings.hash_key, result.principal.tenant,
                                    std::move(pending->key.client_id));
   pending->principal = std::move(result.principal);
+  pending->login_end = result.end;
   pending->authentication_data = std::move(result.data);
   // E-089: a will below $SYS is dropped, as a PUBLISH is. Bridges set such a will by default.
   if (pending->will && is_broker_topic(pending->will->message->topic())) {
@@ -278,8 +279,9 @@ void ConnectFlow::take_over(Connection& connection, std::unique_ptr<PendingConne
   // P-17: the session of another user ends only if that user can no longer log in.
   if (slot.session.principal != connect->principal) {
     const access::Logins* logins = needs_.settings.logins;
-    if (logins == nullptr || logins->can_log_in({slot.session.principal.user_name.view(),
-                                                 slot.session.by_certificate})) {
+    if (logins == nullptr ||
+        logins->can_log_in({slot.session.principal.user_name.view(), slot.session.by_certificate,
+                            false, !slot.session.principal.grant.empty()})) {
       needs_.lifecycle.refuse(connection, connect->key.client_id.view(),
                               ReasonCode::kClientIdentifierNotValid, kSessionOfAnotherUser);
       return;

@@ -8,6 +8,11 @@ namespace godwit::front {
 
 using mqtt::ReasonCode;
 
+Lifecycle::Lifecycle(const Needs& needs, MetricSheet& metrics)
+    : needs_(needs),
+      expired_(&metrics.add({MetricKind::kCounter, "godwit_logins_expired_total",
+                             "Connections that ended because their login expired."})) {}
+
 // MQTT-3.2.2-19, MQTT-3.14.2-3: the property is left out if it makes the packet too large.
 // MQTT-3.1.2-29: only CONNACK and DISCONNECT carry such text here, so Request Problem Information
 // changes nothing.
@@ -31,13 +36,14 @@ void Lifecycle::refuse(Connection& connection, ReasonCode reason, std::string_vi
 }
 
 void Lifecycle::refuse(Connection& connection, std::string_view client_id, ReasonCode reason,
-                       std::string_view explanation) {
+                       std::string_view explanation, std::string_view cause) {
+  const std::string_view detail = cause.empty() ? explanation : cause;
   needs_.log.client_event(LogLevel::kInfo, "connect_refused",
                           {{"peer", connection.address},
                            {"client", client_id},
                            {"reason", mqtt::reason_code_name(reason)},
-                           {"detail", explanation}});
-  note(connection, client_id, {ClosedBy::kBroker, reason, explanation});
+                           {"detail", detail}});
+  note(connection, client_id, {ClosedBy::kBroker, reason, detail});
   needs_.probe.connect_refused(reason);
   if (mqtt::is_v5(connection.version) || mqtt::connack_return_code(reason)) {
     send_with(connection, mqtt::Connack{.reason_code = reason}, mqtt::PropertyId::kReasonString,
@@ -69,6 +75,11 @@ void Lifecycle::disconnect(Connection& connection, ReasonCode reason,
   }
   detach(connection);
   finish(connection, reason);
+}
+
+void Lifecycle::expire(Connection& connection) {
+  expired_->increment();
+  disconnect(connection, ReasonCode::kMaximumConnectTime, "the login has expired");
 }
 
 void Lifecycle::malformed(Connection& connection, const mqtt::DecodeError& error) {

@@ -31,19 +31,22 @@ class Lifecycle {
     const Instant& now;  // The time of the current turn.
     ClientEvents& events;
   };
-  explicit Lifecycle(const Needs& needs) : needs_(needs) {}
+  Lifecycle(const Needs& needs, MetricSheet& metrics);
 
   // Refuses a CONNECT: sends a CONNACK, if the protocol version has a code for the reason, and
   // closes the connection (MQTT-3.1.4-1, -2, MQTT-3.2.2-7). A 5.0 client gets `explanation` as the
   // Reason String, if it is not empty and fits.
   void refuse(Connection& connection, mqtt::ReasonCode reason, std::string_view explanation = {});
   // This overload takes the client id, for a connection whose state does not hold the CONNECT.
+  // Operators see `cause` in place of the explanation. The client never gets it.
   void refuse(Connection& connection, std::string_view client_id, mqtt::ReasonCode reason,
-              std::string_view explanation = {});
+              std::string_view explanation = {}, std::string_view cause = {});
   // Ends a connection from the server's side: sends DISCONNECT where the protocol allows it, and
   // closes. The session's shard publishes the will (MQTT-3.1.2-8).
   void disconnect(Connection& connection, mqtt::ReasonCode reason,
                   std::string_view explanation = {});
+  // Disconnects a client with 0xA0, because its login has ended.
+  void expire(Connection& connection);
   // Refuses a CONNECT because this server sends its clients elsewhere (section 4.11).
   void redirect(Connection& connection);
   // Sends a connected client to another node. The client hears of it when its session is free, so
@@ -95,6 +98,7 @@ class Lifecycle {
   void send_with(Connection& connection, Packet packet, mqtt::PropertyId id, std::string_view text);
 
   Needs needs_;
+  Metric* expired_;
   // The server reference for each connection that is moved and waits for `farewell`.
   std::map<records::ConnectionNumber, std::string> moving_;
   Closings closings_;

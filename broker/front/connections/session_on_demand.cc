@@ -30,6 +30,10 @@ void SessionOnDemand::entered(SessionSlot& slot, const records::Owned& by) {
   slot.in_shard->by = by;
   slot.in_shard->holds_session = true;
   probe_->session_ended();  // The shard counts the session from now on.
+  if (slot.in_shard->is_renewed) {
+    link_->request(slot.in_shard->shard, renewal_of(slot),
+                   {ShardWaiter::Kind::kSession, slot.in_shard->connection.value()});
+  }
   subscriptions_->authorize_again(slot);
   if (std::exchange(slot.connection->waits_for_shards, false)) {
     wire_->effect(ResumeInput{slot.connection->id.index});

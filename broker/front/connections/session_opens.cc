@@ -78,6 +78,9 @@ void SessionOpens::ask_shard(Connection& connection) {
   } else {
     open.by_certificate = connection.certificate_name != nullptr;
   }
+  if (!connect->principal.grant.empty()) {
+    open.login = {connect->principal.grant, connect->login_end.milliseconds_since_1970};
+  }
   if (has_events(connection, needs_.settings)) {
     open.announced_address = connection.address;
   }

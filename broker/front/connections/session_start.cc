@@ -12,6 +12,24 @@ namespace godwit::front {
 
 using mqtt::PropertyId;
 
+namespace {
+
+std::unique_ptr<LoginState> login_state_of(const PendingConnect& connect) {
+  const access::LoginEnd& end = connect.login_end;
+  const bool has_method = !connect.authentication_method.empty();
+  if (!has_method && end.disconnect_at == kNever && end.milliseconds_since_1970 == 0) {
+    return nullptr;
+  }
+  auto login = std::make_unique<LoginState>(LoginState{end});
+  if (has_method) {
+    login->again = std::make_unique<Reauthentication>();
+    login->again->method = connect.authentication_method;
+  }
+  return login;
+}
+
+}  // namespace
+
 SessionSlot& SessionStart::make_session(const PendingConnect& connect, std::uint64_t epoch,
                                         std::unique_ptr<InShard> in_shard) {
   SessionSlot& slot = needs_.sessions.add(connect.key);
@@ -72,21 +90,21 @@ void SessionStart::begin(Connection& connection, const PendingConnect& connect, 
     connection.aliases =
         std::make_unique<TopicAliases>(alias_maximum, needs_.settings.limits.topic_alias_bytes_max);
   }
-  if (!connect.authentication_method.empty()) {
-    connection.reauthentication = std::make_unique<Reauthentication>();
-    connection.reauthentication->method = connect.authentication_method;
-  }
+  connection.login = login_state_of(connect);
   connection.last_packet = now;
   connection.state = Open{&slot};
-  if (connection.keep_alive_seconds != 0) {
-    needs_.timers.arm(connection, keep_alive_deadline(connection));
-  }
+  needs_.timers.arm_login(connection, now, keep_alive_deadline(connection));
   needs_.probe.connect_accepted();
   needs_.events.connected(connection, session_present);
   if (!send_connack(connection, connect, session_present)) {
     // E-058: the connection is closed if the CONNACK exceeds the client's Maximum Packet Size.
     // MQTT-3.14.0-1: no DISCONNECT is sent either, although it might fit.
     needs_.lifecycle.close_silently(connection, mqtt::ReasonCode::kPacketTooLarge);
+    return;
+  }
+  // The login may have ended while the client waited. Only a DISCONNECT can say so.
+  if (now >= connect.login_end.disconnect_at) {
+    needs_.lifecycle.expire(connection);
     return;
   }
   needs_.subscriptions.authorize_again(slot);

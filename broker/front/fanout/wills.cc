@@ -31,7 +31,10 @@ bool Wills::is_allowed(const Author& author, mqtt::TopicName topic, Instant now)
   const std::string_view user = author.subject.principal.user_name.view();
   const access::Logins* logins = needs_.settings.logins;
   const access::Bans* bans = needs_.settings.bans.get();
-  const bool is_out = (logins != nullptr && logins->is_removed({user, !author.by_password})) ||
+  const access::SessionOwner owner{.user_name = user,
+                                   .by_certificate = !author.by_password,
+                                   .has_grant = !author.subject.principal.grant.empty()};
+  const bool is_out = (logins != nullptr && logins->is_removed(owner)) ||
                       (bans != nullptr && bans->find({author.subject.client_id, user, {}}, now));
   const bool allowed =
       !is_out && needs_.policy.authorize(author.subject, access::Action::kPublish, topic);
@@ -44,7 +47,7 @@ bool Wills::is_allowed(const Author& author, mqtt::TopicName topic, Instant now)
 void Wills::match(const records::WillToMatch& will, Instant now) {
   const records::MessageRecord record = read_record(will.record);
   const mqtt::Publish publish = to_publish(record, std::chrono::milliseconds(0));
-  const access::Principal principal{record.tenant, will.user_name};
+  const access::Principal principal{record.tenant, will.user_name, will.grant};
   records::WillFire fire{.session = will.session, .will = will.will};
   if (records::is_dead_letter(will)) {
     needs_.probe.show({}, publish);
@@ -82,7 +85,7 @@ void Wills::publish_at_stop(std::span<const records::WillToMatch> waiting, Insta
   });
   for (const records::WillToMatch& will : waiting) {
     const records::MessageRecord record = read_record(will.record);
-    const access::Principal principal{record.tenant, will.user_name};
+    const access::Principal principal{record.tenant, will.user_name, will.grant};
     publish_at_stop({{principal, will.client_id}, will.by_password},
                     to_publish(record, std::chrono::milliseconds(0)), source_of(record, now));
   }

@@ -38,6 +38,7 @@ struct ShardWaiter {
     kCatchUp,         // The administration (ShardLink::catch_up).
     kPayload,         // A connection whose large payload goes ahead, by connection number.
     kArrival,         // Messages that a shard passes on (shards/ordered_publishes.h).
+    kRenewal,         // A connection that has renewed its login, by connection number.
   };
   Kind kind = Kind::kNobody;
   std::uint64_t number = 0;  // At most 56 bits.

@@ -63,10 +63,19 @@ struct Reauthentication {
     kNone,
     kAsked,     // The authentication method is computing its reply.
     kAnswered,  // The client has to send the next step.
+    kStoring,   // The session's shard has yet to confirm the new login.
   };
   std::string method;
   Phase phase = Phase::kNone;
   std::unique_ptr<access::AuthenticationExchange> exchange = nullptr;
+  Bytes last_data = {};  // The data of the AUTH that waits for the shard.
+  Instant paid_until{};  // Each renewal of a grant moves this time on (connections/auth_flow.h).
+};
+
+// A connection has this part only if its login ends, or can be repeated.
+struct LoginState {
+  access::LoginEnd end;
+  std::unique_ptr<Reauthentication> again = nullptr;  // Null if CONNECT named no method.
 };
 
 // Publishes of one client that wait for their acknowledgement; see shards/pending_acks.h.
@@ -105,12 +114,12 @@ struct Connection {
   // Nothing more is sent: the client has sent DISCONNECT (MQTT-3.14.4-1), or another connection
   // owns the session (P-9).
   bool silenced = false;
-  std::uint16_t keep_alive_seconds = 0;                // 0 means no keep alive.
-  std::uint16_t listener = 0;                          // Copied from PeerInfo::listener_number.
-  std::uint32_t maximum_packet_size = UINT32_MAX;      // The client's limit for packets sent to it.
-  std::unique_ptr<TopicAliases> aliases;               // Null if neither direction uses aliases.
-  std::unique_ptr<Reauthentication> reauthentication;  // Null if CONNECT named no method.
-  std::unique_ptr<PendingAckLine> pending_acks;        // Null until a publish has to wait.
+  std::uint16_t keep_alive_seconds = 0;            // 0 means no keep alive.
+  std::uint16_t listener = 0;                      // Copied from PeerInfo::listener_number.
+  std::uint32_t maximum_packet_size = UINT32_MAX;  // The client's limit for packets sent to it.
+  std::unique_ptr<TopicAliases> aliases;           // Null if neither direction uses aliases.
+  std::unique_ptr<LoginState> login;               // Null for a login without end and method.
+  std::unique_ptr<PendingAckLine> pending_acks;    // Null until a publish has to wait.
   // Time of the last complete packet; until the connection is open, time of the last connect step.
   Instant last_packet{};
   Instant timer_armed = kNever;  // Deadline in the timer wheel; kNever if there is none.
@@ -160,6 +169,11 @@ static_assert(sizeof(Connection) <= 152);
 // MQTT-3.1.2-22: returns the time of the last packet plus one and a half times the keep alive, or
 // kNever if there is no keep alive.
 [[nodiscard]] Instant keep_alive_deadline(const Connection& connection);
+
+// Returns the end of the login of an open connection.
+[[nodiscard]] inline access::LoginEnd login_end_of(const Connection& connection) {
+  return connection.login != nullptr ? connection.login->end : access::LoginEnd();
+}
 
 // Returns the number by which shards know a connection. It consists of the thread, the slot, and
 // the low bits of the generation.

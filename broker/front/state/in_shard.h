@@ -43,6 +43,7 @@ struct InShard {
   // even for a session that ends with its connection.
   bool holds_session = false;
   bool is_counted = false;  // The shard wants to know why a message was not accepted.
+  bool is_renewed = false;  // The login is newer than that in the Open of a registered client.
   // If false, the client's DISCONNECT has discarded the will, so the shard drops it too (P-5).
   bool keeps_will = true;
   // A copy of the will that the shard holds. Connected subscribers get it when this process stops.

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/bytes.h"
-#include "broker/access/principal.h"
+#include "broker/access/authentication/authentication.h"
 #include "broker/front/common/queue_rules.h"
 #include "broker/front/state/peer.h"
 #include "broker/mqtt/message.h"
@@ -28,6 +28,7 @@ struct PendingConnect {
   session::SessionKey key;      // Has only the client id until the client is authenticated.
   PeerIdentity peer;            // The connection's peer, during a move to another front.
   access::Principal principal;  // Set once authenticated.
+  access::LoginEnd login_end;
   mqtt::ProtocolVersion version{};
   bool is_bridge = false;
   bool asks_public_name = false;

@@ -64,6 +64,12 @@ struct SessionSlot {
   return slot.is_durable() && mqtt::lower(published, granted) != mqtt::Qos::kAtMostOnce;
 }
 
+// Returns the command that gives the session's shard the present login of the client.
+[[nodiscard]] inline records::Renew renewal_of(const SessionSlot& slot) {
+  return {slot.in_shard->by,
+          {slot.session.principal.grant, login_end_of(*slot.connection).milliseconds_since_1970}};
+}
+
 // An idle connection may cost 700 bytes of user memory in all. The budget is:
 //   socket (broker/net/sockets/socket_table.h)   72
 //   connection (state/connection.h)             152
@@ -73,6 +79,7 @@ struct SessionSlot {
 //   at its home (connections/registry.h)         40 + 32 for the text
 //   timers (keep alive, CONNECT deadline)        32, two entries of 16
 //   together                                    648; the rest is slack of blocks and vectors.
+// A login with an end takes 32 more.
 static_assert(sizeof(SessionSlot) <= 256);
 
 class SessionTable {

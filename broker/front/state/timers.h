@@ -4,6 +4,7 @@
 // Thread: the front's. Pure.
 #pragma once
 
+#include <algorithm>
 #include <vector>
 
 #include "base/containers/timer_wheel.h"
@@ -20,6 +21,14 @@ class Timers {
       connection.timer_armed = deadline;
       wheel_.arm(deadline, {connection.id.index.value(), connection.id.generation});
     }
+  }
+
+  // Arms the timer for the end of the login. A far end is approached in steps, so that no entry
+  // fires before its deadline, and none outlives its connection for long.
+  void arm_login(Connection& connection, Instant now, Instant other_deadline = kNever) {
+    constexpr Duration kStep = std::chrono::minutes(10);
+    const Instant end = login_end_of(connection).disconnect_at;
+    arm(connection, end == kNever ? other_deadline : std::min({end, now + kStep, other_deadline}));
   }
 
   // Calls on_due(ConnectionId) for each timer that has fired. The callback clears timer_armed, and

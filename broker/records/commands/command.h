@@ -7,6 +7,7 @@
 #include <variant>
 #include <vector>
 
+#include "broker/access/grant.h"
 #include "broker/mqtt/types/share_strategy.h"
 #include "broker/mqtt/types/types.h"
 #include "broker/records/group_list.h"
@@ -38,6 +39,13 @@ struct QueueChoices {
   friend bool operator==(const QueueChoices&, const QueueChoices&) = default;
 };
 
+// A Login holds what an authenticator has said about a client. It needs feature level 3.
+struct Login {
+  access::Grant grant;
+  std::uint64_t end_milliseconds = 0;  // The end counts from 1970. It is 0 without a grant or end.
+  friend bool operator==(const Login&, const Login&) = default;
+};
+
 struct Open {
   TenantId tenant;
   std::string client_id;
@@ -63,6 +71,7 @@ struct Open {
   bool is_name_ignored = false;
   Epoch namesake_until = {};
   QueueChoices choices = {};
+  Login login = {};
   friend bool operator==(const Open&, const Open&) = default;
 };
 
@@ -71,6 +80,13 @@ struct Owned {
   SessionNumber session;
   Epoch epoch;
   friend bool operator==(const Owned&, const Owned&) = default;
+};
+
+// Replaces the login of a connected session, because its client has authenticated again.
+struct Renew {
+  Owned by;
+  Login login;
+  friend bool operator==(const Renew&, const Renew&) = default;
 };
 
 struct Fenced {
@@ -304,7 +320,7 @@ struct Enrolment {
 using Command =
     std::variant<Attach, Open, Fenced, Close, Subscribe, Unsubscribe, PublishBatch, Qos2Receive,
                  Qos2Release, Acks, WillSet, WillFire, OutboxDone, OwnerLost, RetainedBatch,
-                 GroupAssign, Purge, PublishSlice, AwaitArrival, Enrolment, Requeue>;
+                 GroupAssign, Purge, PublishSlice, AwaitArrival, Enrolment, Requeue, Renew>;
 
 // Returns the message records that a command carries, without wills, or null.
 template <class AnyCommand>

@@ -54,4 +54,20 @@ template <class Repeated>
   return positions;
 }
 
+// These two take any message with a field `login`. The empty grant leaves that field out.
+template <class Message>
+void write_login(Message& to, const Login& login) {
+  if (!login.grant.empty()) {
+    to.mutable_login()->set_grant(std::string(login.grant.encoded()));
+    to.mutable_login()->set_end_ms(login.end_milliseconds);
+  }
+}
+template <class Message>
+[[nodiscard]] Login login_in(const Message& from) {
+  if (!from.has_login() || from.login().grant().empty()) {
+    return {};
+  }
+  return {access::Grant::decode(from.login().grant()), from.login().end_ms()};
+}
+
 }  // namespace godwit::records

@@ -66,7 +66,8 @@ class CommandReader {
         .registered = Epoch(from.registered()),
         .is_name_ignored = from.is_name_ignored(),
         .namesake_until = Epoch(from.namesake_until()),
-        .choices = {from.is_counted(), from.refuses(), from.dead_letters(), from.takes_nothing()}};
+        .choices = {from.is_counted(), from.refuses(), from.dead_letters(), from.takes_nothing()},
+        .login = login_in(from)};
     if (from.has_will()) {
       open.will = will(*from.mutable_will());
     }
@@ -81,6 +82,7 @@ class CommandReader {
     }
     return open;
   }
+  Command read(const pb::Renew& from) { return Renew{owned(from), login_in(from)}; }
   Command read(const pb::Fenced& from) {
     return Fenced{owned(from), Epoch(from.former_epoch()), from.said_goodbye()};
   }
@@ -272,6 +274,8 @@ std::optional<Command> read(FieldReader& fields, pb::Command& from) {
       return reader.read(from.await_arrival());
     case pb::Command::kGroupAssign:
       return reader.read(*from.mutable_group_assign());
+    case pb::Command::kRenew:
+      return reader.read(from.renew());
     case pb::Command::kRequeue:
       return reader.read(*from.mutable_requeue());
     case pb::Command::kPurge:

@@ -81,6 +81,11 @@ class Writer {
     to.set_refuses(open.choices.refuses);
     to.set_dead_letters(open.choices.dead_letters);
     to.set_takes_nothing(open.choices.takes_nothing);
+    write_login(to, open.login);
+  }
+  void operator()(const Renew& renew) {
+    set_owned(*to_.mutable_renew(), renew.by);
+    write_login(*to_.mutable_renew(), renew.login);
   }
   void operator()(const Fenced& fenced) {
     set_owned(*to_.mutable_fenced(), fenced.by);

@@ -76,6 +76,7 @@ struct DueWillRow {
   // outbox. 0 means that the will is not published yet.
   std::uint32_t places = 0;
   bool by_password = false;  // No certificate has proven the user name.
+  access::Grant grant = {};  // The will is judged under the grant of its connection.
   friend bool operator==(const DueWillRow&, const DueWillRow&) = default;
 };
 
@@ -93,6 +94,7 @@ struct Former {
   std::optional<WillRow> will;  // Published unless the client had disconnected normally.
   Presence presence = {};
   std::string user_name = {};  // It is set only with `presence`.
+  access::Grant grant = {};    // It is set only with `will`.
   friend bool operator==(const Former&, const Former&) = default;
 };
 
@@ -149,6 +151,7 @@ struct SessionRow {
   std::uint64_t dropped = 0;
   std::uint64_t rejected = 0;
   std::uint64_t requeued = 0;
+  Login login = {};
   friend bool operator==(const SessionRow&, const SessionRow&) = default;
 };
 

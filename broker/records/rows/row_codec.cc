@@ -35,6 +35,13 @@ Presence presence_of(const pb::Presence& from) {
   return from.serial() == 0 ? Presence() : Presence{from.serial(), from.address()};
 }
 
+template <class Row>
+void write_grant(Row& to, const access::Grant& grant) {
+  if (!grant.empty()) {
+    to.set_grant(std::string(grant.encoded()));
+  }
+}
+
 void write_former(pb::Former& to, const Former& former) {
   to.set_epoch(former.epoch.value());
   to.set_attachment(former.attachment.value());
@@ -44,6 +51,7 @@ void write_former(pb::Former& to, const Former& former) {
   }
   write_presence(to, former.presence);
   to.set_user_name(former.user_name);
+  write_grant(to, former.grant);
 }
 
 void write_choices(pb::SessionRow& to, const SessionRow& row) {
@@ -186,6 +194,7 @@ Bytes encode(const SessionRow& row) {
   to.set_is_name_ignored(row.is_name_ignored);
   write_presence(to, row.presence);
   write_choices(to, row);
+  write_login(to, row.login);
   if (row.by_certificate) {
     to.set_by_certificate(*row.by_certificate);
   }
@@ -237,7 +246,8 @@ Result<SessionRow, RecordError> decode_session(ByteView bytes) {
                            .connection = ConnectionNumber(former.connection()),
                            .will = {},
                            .presence = presence_of(former.presence()),
-                           .user_name = former.user_name()});
+                           .user_name = former.user_name(),
+                           .grant = access::Grant::decode(former.grant())});
     if (former.has_will()) {
       row.formers.back().will = will_of(*former.mutable_will());
     }
@@ -251,6 +261,7 @@ Result<SessionRow, RecordError> decode_session(ByteView bytes) {
   row.is_name_ignored = from->is_name_ignored();
   row.presence = presence_of(from->presence());
   read_choices(*from, row);
+  row.login = login_in(*from);
   if (from->has_by_certificate()) {
     row.by_certificate = from->by_certificate();
   }
@@ -340,6 +351,7 @@ Bytes encode(const DueWillRow& row) {
   to.set_tenant(row.tenant.value());
   to.set_places(row.places);
   to.set_by_password(row.by_password);
+  write_grant(to, row.grant);
   return bytes_of(to);
 }
 
@@ -355,7 +367,8 @@ Result<DueWillRow, RecordError> decode_due_will(ByteView bytes) {
                     std::move(*from->mutable_user_name()),
                     TenantId(from->tenant()),
                     from->places(),
-                    from->by_password()};
+                    from->by_password(),
+                    access::Grant::decode(from->grant())};
 }
 
 Bytes encode(const OutboxRow& row) {

@@ -25,6 +25,9 @@ records::Former former_of(const DurableSession& there, const records::Open& next
   if (is_too_soon || !there.deliverable()) {
     former.will.reset();
   }
+  if (former.will) {
+    former.grant = row.login.grant;
+  }
   if (there.deliverable() && row.presence.serial != 0) {
     former.presence = row.presence;
     former.user_name = row.user_name;
@@ -56,6 +59,27 @@ void tell_route(Effects& effects, const DurableSession& session, std::string_vie
   }
 }
 
+void arm_will(DurableSession& session, const std::optional<records::Will>& will,
+              records::ShardRow& counters) {
+  session.row.will.reset();
+  if (will) {
+    counters.last_will = records::after(counters.last_will);
+    session.row.will = records::WillRow{counters.last_will, *will};
+  }
+}
+
+void set_login(DurableSession& session, const records::Login& login, HeldGrants& grants,
+               Effects& effects) {
+  records::Login& own = session.row.login;
+  own.end_milliseconds = login.end_milliseconds;
+  if (own.grant != login.grant) {
+    grants.release(own.grant);
+    own.grant = login.grant;
+    grants.hold(own.grant);
+    effects.regranted.push_back(session.number);
+  }
+}
+
 }  // namespace
 
 using records::Epoch;
@@ -70,8 +94,8 @@ void Shard::operator()(const records::Open& open) {
     return;
   }
   DurableSession* there = sessions_.find(open.tenant, open.client_id);
-  const bool is_stranger = there != nullptr && there->row.user_name != open.user_name &&
-                           !planted(Mutant::kServesStrangers);
+  const bool is_stranger =
+      there != nullptr && is_stranger_to(there->row, open) && !planted(Mutant::kServesStrangers);
   if (is_stranger && open.gone_user_name != there->row.user_name) {
     tell(OpenRefused{open.attachment, open.connection, OpenRefusal::kNotAuthorized});
     return;
@@ -106,12 +130,12 @@ DurableSession& Shard::replace_abandoned(DurableSession& there, records::Open op
   ++effects_->sessions_abandoned;
   // A will that waited for the fence would be published in the name of the new user.
   if (there.row.will && there.deliverable()) {
-    leave_will(there, *there.row.will, counters_.time);
+    leave_will(there, *there.row.will, there.row.login.grant, counters_.time);
   }
   there.row.will.reset();
   for (records::Former& former : there.row.formers) {
     if (const auto will = std::exchange(former.will, std::nullopt)) {
-      leave_will(there, *will, counters_.time);
+      leave_will(there, *will, std::exchange(former.grant, {}), counters_.time);
     }
   }
   open.clean_start = true;
@@ -151,6 +175,7 @@ void Shard::connect(DurableSession& session, const records::Open& open) {
   session.row.session_present = session.row.epoch != Epoch();  // A new session has no epoch.
   raise_epoch(session);
   session.row.user_name = open.user_name;
+  set_login(session, open.login, sessions_.grants(), *effects_);
   // The values are ordered: "yes" replaces "no", and both replace "unknown".
   session.row.by_certificate = std::max(session.row.by_certificate, open.by_certificate);
   session.row.is_name_ignored = open.is_name_ignored;
@@ -174,7 +199,7 @@ void Shard::connect(DurableSession& session, const records::Open& open) {
   session.row.dead_letters = open.choices.dead_letters;
   review_fullness(session, sessions_, *effects_);
   session.awaits_wills = wills_.has_any_of(open.tenant, open.client_id);
-  arm_will(session, open.will);
+  arm_will(session, open.will, counters_);
   sessions_.touch(session);
   for (const records::Former& former : session.row.formers) {
     tell(session.fence_of(former));
@@ -199,7 +224,7 @@ std::size_t Shard::end_formers(DurableSession& session, const HasEnded& has_ende
   const std::size_t gone = std::erase_if(session.row.formers, [&](const records::Former& former) {
     const bool ended = has_ended(former);
     if (ended && keeps_will && former.will) {
-      leave_will(session, *former.will, counters_.time);
+      leave_will(session, *former.will, former.grant, counters_.time);
     }
     return ended;
   });
@@ -229,6 +254,14 @@ void Shard::operator()(const records::Fenced& fenced) {
   }
 }
 
+void Shard::operator()(const records::Renew& renew) {
+  if (DurableSession* session = sessions_.find(renew.by);
+      session != nullptr && session->connected()) {
+    set_login(*session, renew.login, sessions_.grants(), *effects_);
+    sessions_.touch(*session);
+  }
+}
+
 // --- closing -------------------------------------------------------------------------------------
 
 void Shard::operator()(const records::Close& close) {
@@ -247,7 +280,8 @@ void Shard::end_connection(DurableSession& session, bool keeps_will) {
   sessions_.touch(session);
   if (session.row.will && (keeps_will || planted(Mutant::kWillAfterDisconnect))) {
     const std::uint32_t delay_seconds = session.row.will->will.delay_seconds;
-    leave_will(session, *session.row.will, counters_.time + std::chrono::seconds(delay_seconds));
+    leave_will(session, *session.row.will, session.row.login.grant,
+               counters_.time + std::chrono::seconds(delay_seconds));
   }
   session.row.will.reset();
   sessions_.attach(session, {});
@@ -324,22 +358,16 @@ void Shard::operator()(const records::Purge& purge) {
 
 // --- wills and subscriptions ---------------------------------------------------------------------
 
-void Shard::arm_will(DurableSession& session, const std::optional<records::Will>& will) {
-  session.row.will.reset();
-  if (will) {
-    counters_.last_will = records::after(counters_.last_will);
-    session.row.will = records::WillRow{counters_.last_will, *will};
-  }
-}
-
-void Shard::leave_will(DurableSession& session, const records::WillRow& will, ShardTime due) {
+void Shard::leave_will(DurableSession& session, const records::WillRow& will,
+                       const access::Grant& grant, ShardTime due) {
   wills_.add(will.number, {.session = session.number,
                            .message = will.will.message,
                            .due = due,
                            .client_id = session.row.client_id,
                            .user_name = session.row.user_name,
                            .tenant = session.row.tenant,
-                           .by_password = session.row.by_certificate == false});
+                           .by_password = session.row.by_certificate == false,
+                           .grant = grant});
   session.awaits_wills = true;
 }
 
@@ -359,7 +387,7 @@ void Shard::will_arrived(records::WillNumber number) {
 void Shard::operator()(const records::WillSet& set) {
   if (DurableSession* session = sessions_.find(set.by);
       session != nullptr && session->connected()) {
-    arm_will(*session, set.will);
+    arm_will(*session, set.will, counters_);
     sessions_.touch(*session);
   }
 }

@@ -161,7 +161,10 @@ session::SessionFacts Directory::facts() const {
                               .shard = shard_.id().value(),
                               .expiry_interval_seconds = row.expiry_interval_seconds,
                               .subscriptions = shown_->subscriptions.size() + shown_->shared.size(),
-                              .queue = queue()};
+                              .queue = queue(),
+                              .authenticator = session::authenticator_of(row.login.grant),
+                              .grant = row.login.grant,
+                              .login_end_milliseconds = row.login.end_milliseconds};
   const auto& attachments = shard_.lanes().attachments();
   if (const auto owner = attachments.find(row.attachment); owner != attachments.end()) {
     facts.node_id = owner->second.node.value();

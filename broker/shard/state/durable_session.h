@@ -35,6 +35,14 @@ struct ReceivedQos2 : records::Qos2Row {
   std::optional<records::Qos2Row> stored = {};  // The row as the store has it.
 };
 
+// Returns true if `open` comes from another user than `owner`, a session's row or an Open (P-17).
+// The subject of an authenticator is not the user who has proven the same name by a password.
+template <class Owning>
+[[nodiscard]] bool is_stranger_to(const Owning& owner, const records::Open& open) {
+  return owner.user_name != open.user_name ||
+         (!open.login.grant.empty() && owner.login.grant.empty() && owner.by_certificate != true);
+}
+
 struct DurableSession {
   records::SessionNumber number;
   records::SessionRow row;

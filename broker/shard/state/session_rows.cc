@@ -25,6 +25,20 @@ void load_in_flight(DurableSession& session, records::QueueSequence sequence,
 
 }  // namespace
 
+void write_members(DurableSession& group, const records::Keys& keys, StateWriter& writer) {
+  if (group.members == nullptr) {
+    return;
+  }
+  group.members->take_changes([&](const std::string& client_id, const records::MemberRow* row) {
+    const Bytes key = keys.member(group.number, client_id);
+    if (row != nullptr) {
+      writer.put(Table::kSession, key, records::encode(*row));
+    } else {
+      writer.remove(Table::kSession, key);
+    }
+  });
+}
+
 void Sessions::flush(storage::Batch& to) {
   queued_.unwritten = 0;
   for (const SessionNumber number : std::exchange(dirty_, {})) {
@@ -32,20 +46,6 @@ void Sessions::flush(storage::Batch& to) {
       flush_session(*session, to);
     }
   }
-}
-
-void Sessions::write_members(DurableSession& group) {
-  if (group.members == nullptr) {
-    return;
-  }
-  group.members->take_changes([&](const std::string& client_id, const records::MemberRow* row) {
-    const Bytes key = keys_.member(group.number, client_id);
-    if (row != nullptr) {
-      writer_.put(Table::kSession, key, records::encode(*row));
-    } else {
-      writer_.remove(Table::kSession, key);
-    }
-  });
 }
 
 void Sessions::flush_session(DurableSession& session, storage::Batch& to) {
@@ -69,7 +69,7 @@ void Sessions::flush_session(DurableSession& session, storage::Batch& to) {
   session.row.head_page = session.queue.head().page;
   session.row.head_sequence =
       planted(Mutant::kQueueHeadNotWritten) ? session.queue.head().page : session.queue.head().row;
-  write_members(session);
+  write_members(session, keys_, writer_);
   session.row.live_topics.clear();
   for (const auto& [hash, sequence] : session.reads.live_topics()) {
     session.row.live_topics.push_back({hash, sequence});

@@ -165,7 +165,7 @@ std::size_t Sessions::bytes() const {
   constexpr std::size_t kListedBytes = 200;       // A session's entries in the lookup tables.
   constexpr std::size_t kSubscriptionBytes = 16;  // A subscription's memory outside the index.
   return by_number_.size() * (sizeof(DurableSession) + kListedBytes) + 2 * id_bytes_ +
-         index_.bytes() + index_.size() * kSubscriptionBytes + shared_bytes_;
+         index_.bytes() + index_.size() * kSubscriptionBytes + shared_bytes_ + grants_.bytes();
 }
 
 // --- creating and ending -------------------------------------------------------------------------
@@ -188,6 +188,7 @@ DurableSession& Sessions::add(std::unique_ptr<DurableSession> session) {
     groups_ += is_of_group(session->row.client_id) ? 1 : 0;
     connected_ += session->connected() && !is_of_group(session->row.client_id) ? 1 : 0;
     id_bytes_ += session->row.client_id.size();
+    grants_.hold(session->row.login.grant);
     if (session->row.user_name == mqtt::kConnectorUser) {
       connectors_.push_back(session.get());
     }
@@ -259,6 +260,8 @@ void Sessions::end(DurableSession& session) {
   std::erase(connectors_, &session);
   session.row.formers.clear();
   session.row.will.reset();
+  grants_.release(session.row.login.grant);
+  session.row.login = {};
   by_key_.erase(session::make_key(hash_key_, session.row.tenant, session.row.client_id));
   groups_ -= is_of_group(session.row.client_id) ? 1 : 0;
   id_bytes_ -= session.row.client_id.size();
@@ -273,7 +276,7 @@ void Sessions::end(DurableSession& session) {
   for (const auto& [packet_id, row] : std::exchange(session.received_qos2, {})) {
     writer_.remove(Table::kQueue, keys_.received_qos2(session.number, packet_id));
   }
-  write_members(session);
+  write_members(session, keys_, writer_);
   if (session.members != nullptr) {
     group_index_.erase(session.group_filter, session.slot);
     session.members = nullptr;

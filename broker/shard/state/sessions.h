@@ -16,6 +16,7 @@
 #include "broker/session/session_key.h"
 #include "broker/shard/state/bodies.h"
 #include "broker/shard/state/durable_session.h"
+#include "broker/shard/state/held_grants.h"
 
 namespace godwit::shard {
 
@@ -43,6 +44,9 @@ struct Queued {
   // The queue of a slot has at most so many messages. A scan thus need not read each session.
   std::vector<std::uint32_t> bounds;
 };
+
+// Writes the rows of the members that have changed, if this is the session of a group.
+void write_members(DurableSession& group, const records::Keys& keys, StateWriter& writer);
 
 class Sessions {
  public:
@@ -117,6 +121,7 @@ class Sessions {
   // Returns the sessions of connectors that have not ended, in no order.
   [[nodiscard]] const std::vector<DurableSession*>& connectors() const { return connectors_; }
   [[nodiscard]] Queued& queued() { return queued_; }
+  [[nodiscard]] HeldGrants& grants() { return grants_; }
   // Counts the subscriptions of all sessions, without shared subscriptions.
   [[nodiscard]] std::size_t subscription_count() const { return index_.size(); }
   // Returns the approximate memory of sessions and subscriptions, without queues.
@@ -150,12 +155,12 @@ class Sessions {
   // Passes one session's messages to `let_go`. Returns false if `rows` was not enough.
   bool take_back(DurableSession& session, std::size_t& rows, const LetGo& let_go);
   void flush_session(DurableSession& session, storage::Batch& to);
-  void write_members(DurableSession& group);
 
   const records::Keys& keys_;
   StateReader& reader_;
   StateWriter& writer_;
   Queued queued_;
+  HeldGrants grants_;
   records::SessionNumber last_;
   std::unordered_map<records::SessionNumber, std::unique_ptr<DurableSession>> by_number_;
   const HashKey hash_key_;

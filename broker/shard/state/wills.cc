@@ -37,6 +37,7 @@ std::size_t Wills::bytes_of(const DueWillRow& will) {
 
 void Wills::insert(WillNumber number, DueWillRow will) {
   bytes_ += bytes_of(will);
+  grants_.hold(will.grant);
   if (will.places == 0) {
     waiting_.emplace(will.due, number);
   }
@@ -51,6 +52,7 @@ void Wills::insert(WillNumber number, DueWillRow will) {
 void Wills::forget(WillNumber number) {
   const auto found = wills_.find(number);
   bytes_ -= bytes_of(found->second);
+  grants_.release(found->second.grant);
   waiting_.erase({found->second.due, number});
   letter_bytes_ -= letter_cost(found->second);
   if (by_session_.erase({found->second.session, number}) > 0) {

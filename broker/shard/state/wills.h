@@ -17,6 +17,7 @@
 #include "broker/records/rows/keys.h"
 #include "broker/records/rows/row.h"
 #include "broker/shard/effects.h"
+#include "broker/shard/state/held_grants.h"
 #include "broker/shard/store/payload_uses.h"
 #include "broker/shard/store/state_reader.h"
 #include "broker/shard/store/state_writer.h"
@@ -52,7 +53,8 @@ class Wills {
   // Returns the time at which the next will is due.
   [[nodiscard]] std::optional<records::ShardTime> next_due() const;
   // Returns the approximate memory of all wills.
-  [[nodiscard]] std::size_t bytes() const { return bytes_; }
+  [[nodiscard]] std::size_t bytes() const { return bytes_ + grants_.bytes(); }
+  [[nodiscard]] bool has_grants() const { return !grants_.empty(); }
   // Returns the cost of the dead letters that have not arrived. It is equal on all replicas.
   [[nodiscard]] std::size_t letter_bytes() const { return letter_bytes_; }
   // Returns the wills that are due and not published, for a new leader.
@@ -92,6 +94,7 @@ class Wills {
   std::size_t bytes_ = 0;
   std::size_t letter_bytes_ = 0;
   std::map<records::WillNumber, records::DueWillRow> wills_;
+  HeldGrants grants_;
   std::set<std::pair<records::SessionNumber, records::WillNumber>> by_session_;
   std::multiset<Client> clients_;
   std::set<std::pair<records::ShardTime, records::WillNumber>> waiting_;  // Wills not due yet.

@@ -29,8 +29,12 @@ struct Size {
   std::size_t operator()(const records::AwaitArrival& await) const { return of(await.outboxes); }
   std::size_t operator()(const records::Open& open) const {
     return open.client_id.size() + open.user_name.size() + of(open.will) +
+           open.login.grant.encoded().size() +
            (open.gone_user_name ? open.gone_user_name->size() : 0) +
            (open.announced_address ? open.announced_address->size() : 0);
+  }
+  std::size_t operator()(const records::Renew& renew) const {
+    return renew.login.grant.encoded().size();
   }
   std::size_t operator()(const records::WillSet& set) const { return of(set.will); }
   std::size_t operator()(const records::Subscribe& subscribe) const {
@@ -98,6 +102,7 @@ bool can_be_refused(const records::Command& command) {
          !std::holds_alternative<records::Fenced>(command) &&
          !std::holds_alternative<records::AwaitArrival>(command) &&
          !std::holds_alternative<records::WillSet>(command) &&
+         !std::holds_alternative<records::Renew>(command) &&
          !std::holds_alternative<records::WillFire>(command) &&
          !std::holds_alternative<records::OutboxDone>(command);
 }

@@ -11,7 +11,8 @@ namespace godwit::shard_server {
 
 struct LeaderRules {
   const access::Logins* logins = nullptr;  // If it is null, every session's user can log in.
-  std::optional<access::Policy> policy;    // If it is empty, every message is queued.
+  std::optional<access::Policy> policy;    // If it is empty, only grants restrict a queue.
+  bool may_lack_rules = false;             // Some stored rules may not have reached this node.
   bool has_room = true;                    // There is memory for another persistent session.
   // Verdicts are decisions that the leader writes into entries: denials, users who can no longer
   // log in, and a lower session expiry. A replica of an earlier version would ignore them and end

@@ -12,7 +12,7 @@ namespace godwit::shard_server {
 
 namespace {
 
-bool knows_queue_choices(const ServerIdentity& identity) {
+bool has_scale_level(const ServerIdentity& identity) {
   return identity.level >= membership::kScaleLevel ||
          (identity.is_in_memory && !identity.is_clustered);
 }
@@ -69,7 +69,11 @@ void Leadership::propose_uncounted(records::PublishBatch batch) {
 
 void Leadership::open(Request request, NodeId asker, bool has_lease, Answers& answers) {
   auto& command = std::get<records::Open>(request.command);
-  if (!knows_queue_choices(needs_.identity)) {
+  if (!has_scale_level(needs_.identity)) {
+    if (!command.login.grant.empty()) {  // A replica might drop the grant, and so widen the rights.
+      answers.tell(request.from, Refused{request.token, Refusal::kUnavailable}, asker);
+      return;
+    }
     command.choices = {};
   }
   const shard::DurableSession* there = shard().sessions().find(command.tenant, command.client_id);
@@ -86,7 +90,7 @@ void Leadership::open(Request request, NodeId asker, bool has_lease, Answers& an
   // P-17: a new user does not resume the session of an earlier one with the same name.
   if (there != nullptr && command.namesake_until != records::Epoch() &&
       there->row.epoch <= command.namesake_until && there->row.by_certificate != true &&
-      command.user_name != mqtt::kConnectorUser) {
+      command.login.grant.empty() && command.user_name != mqtt::kConnectorUser) {
     command.clean_start = true;
   }
   command.gone_user_name = registrar_.gone_user_of(command, there);
@@ -103,8 +107,9 @@ void Leadership::take(Request request, NodeId asker, bool is_asked_again, Answer
     refuse(Refusal::kTooLarge);
     return;
   }
-  if (std::holds_alternative<records::Requeue>(request.command) &&
-      !knows_queue_choices(needs_.identity)) {
+  if ((std::holds_alternative<records::Requeue>(request.command) ||
+       std::holds_alternative<records::Renew>(request.command)) &&
+      !has_scale_level(needs_.identity)) {
     refuse(Refusal::kUnavailable);
     return;
   }
@@ -197,7 +202,7 @@ void Leadership::complete(records::Entry& entry) {
     }
   }
   if (needs_.rules.writes_verdicts) {
-    guard_.judge(entry, shard());
+    guard_.judge(entry, shard(), needs_.rules.may_lack_rules);
   }
 }
 

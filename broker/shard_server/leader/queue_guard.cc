@@ -4,6 +4,7 @@
 #include <utility>
 #include <variant>
 
+#include "broker/access/rules/rule.h"
 #include "broker/records/message_record.h"
 #include "broker/shard_server/common/settings.h"
 
@@ -26,10 +27,22 @@ std::string_view messages_in(const records::Command& command, const shard::Shard
   return will == nullptr ? std::string_view() : will->message;
 }
 
+// Returns true if a rule of the grant denies the topic. No rule of the operator can overturn that.
+bool grant_denies(const access::Subject& subject, mqtt::TopicName topic) {
+  const access::Grant& grant = subject.principal.grant;
+  if (grant.empty() || grant->is_superuser) {
+    return false;
+  }
+  const auto first = std::ranges::find_if(grant->rules, [&](const access::Permission& rule) {
+    return rule.subscribe && access::matches(rule, subject, topic);
+  });
+  return first != grant->rules.end() && !first->allow;
+}
+
 }  // namespace
 
 void QueueGuard::set_policy(const access::Policy& policy) {
-  policy_ = policy.allows_all() ? std::nullopt : std::optional(policy);
+  policy_ = policy;
   restricted_.clear();
   knows_restricted_ = false;
 }
@@ -37,6 +50,12 @@ void QueueGuard::set_policy(const access::Policy& policy) {
 void QueueGuard::follow(const shard::Effects& effects, shard::Sessions& sessions) {
   if (!knows_restricted_) {
     return;
+  }
+  for (const records::SessionNumber number : effects.regranted) {
+    restricted_.erase(number);
+    if (const auto* session = sessions.find(number)) {
+      look_at_filters(*session, sessions);
+    }
   }
   for (const shard::Event& event : effects.events) {
     if (const auto* ended = std::get_if<shard::SessionEnded>(&event)) {
@@ -51,13 +70,17 @@ void QueueGuard::follow(const shard::Effects& effects, shard::Sessions& sessions
 
 void QueueGuard::look_at_all(shard::Sessions& sessions) {
   knows_restricted_ = true;
-  sessions.for_each([&](const shard::DurableSession& session) {
-    for (const records::Subscribe::One& one : sessions.subscriptions(session)) {
-      if (shard::brings_messages(one)) {
-        look_at(session, one.filter);
-      }
+  sessions.for_each(
+      [&](const shard::DurableSession& session) { look_at_filters(session, sessions); });
+}
+
+void QueueGuard::look_at_filters(const shard::DurableSession& session,
+                                 const shard::Sessions& sessions) {
+  for (const records::Subscribe::One& one : sessions.subscriptions(session)) {
+    if (shard::brings_messages(one)) {
+      look_at(session, one.filter);
     }
-  });
+  }
 }
 
 void QueueGuard::look_at(const shard::DurableSession& session, std::string_view filter) {
@@ -66,18 +89,18 @@ void QueueGuard::look_at(const shard::DurableSession& session, std::string_view 
   if (parsed.is_shared() || restricted_.contains(session.number)) {
     return;
   }
-  access::Principal principal{session.row.tenant, session.row.user_name};
-  if (policy_->authorize_filter({principal, session.row.client_id}, parsed) !=
+  access::Principal principal{session.row.tenant, session.row.user_name, session.row.login.grant};
+  if (policy_.authorize_filter({principal, session.row.client_id}, parsed) !=
       access::FilterAccess::kAll) {
     restricted_.emplace(session.number, std::move(principal));
   }
 }
 
-void QueueGuard::judge(records::Entry& entry, shard::Shard& shard) {
-  if (!policy_) {
+void QueueGuard::judge(records::Entry& entry, shard::Shard& shard, bool may_lack_rules) {
+  if (policy_.allows_all() && shard.sessions().grants().empty()) {
     return;
   }
-  Verdicts verdicts;
+  Verdicts verdicts{.denied = {}, .may_lack_rules = may_lack_rules};
   for (const records::Command& command : entry.commands) {
     const std::string_view messages = messages_in(command, shard);
     if (!messages.empty() && !knows_restricted_) {
@@ -98,6 +121,10 @@ void QueueGuard::judge_messages(std::string_view messages, const records::Publis
                                 shard::Sessions& sessions, Verdicts& verdicts) const {
   constexpr std::size_t kDenialBytes = 16;  // Upper bound for the tags and lengths.
   constexpr std::size_t kSessionBytes = 8;
+  const auto denies = [&](const access::Subject& subject, mqtt::TopicName topic) {
+    return verdicts.may_lack_rules ? grant_denies(subject, topic)
+                                   : !policy_.authorize(subject, access::Action::kSubscribe, topic);
+  };
   BigEndianReader reader(as_bytes(messages));
   while (reader.left() > 0) {
     const auto message = records::take_record(reader);
@@ -115,8 +142,7 @@ void QueueGuard::judge_messages(std::string_view messages, const records::Publis
     for (const shard::Receiver& receiver : receivers) {
       const auto found = restricted_.find(receiver.session->number);
       if (found != restricted_.end() &&
-          !policy_->authorize({found->second, receiver.session->row.client_id},
-                              access::Action::kSubscribe, message->topic)) {
+          denies({found->second, receiver.session->row.client_id}, message->topic)) {
         denied.push_back(found->first);
       }
     }

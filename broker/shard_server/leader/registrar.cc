@@ -83,16 +83,18 @@ std::optional<std::string> Registrar::gone_user_of(const Open& open,
   if (rules_.logins == nullptr || !rules_.writes_verdicts) {
     return std::nullopt;
   }
-  access::SessionOwner owner{open.user_name, {}};
+  const auto name_if_gone = [&](const auto& owner) {
+    const bool is_gone =
+        shard::is_stranger_to(owner, open) &&
+        !rules_.logins->can_log_in({owner.user_name, owner.by_certificate, owner.is_name_ignored,
+                                    !owner.login.grant.empty()});
+    return is_gone ? std::optional(owner.user_name) : std::nullopt;
+  };
   if (there != nullptr) {
-    owner = {there->row.user_name, there->row.by_certificate, there->row.is_name_ignored};
-  } else if (const Client* client = find(open.client_hash)) {
-    owner = {client->open.user_name, client->open.by_certificate, client->open.is_name_ignored};
+    return name_if_gone(there->row);
   }
-  if (owner.user_name == open.user_name || rules_.logins->can_log_in(owner)) {
-    return std::nullopt;
-  }
-  return std::string(owner.user_name);
+  const Client* client = find(open.client_hash);
+  return client != nullptr ? name_if_gone(client->open) : std::nullopt;
 }
 
 // P-9: the registered client gets a session first, and the new connection takes it over as usual.
@@ -113,6 +115,7 @@ const Registrar::Client* Registrar::find(std::uint64_t client_hash) const {
 
 void Registrar::add(NodeId node, Open open) {
   const std::uint64_t client_hash = open.client_hash;
+  open.login.grant = grants_.share(std::move(open.login.grant));
   clients_.insert_or_assign(client_hash, Client{node, std::move(open)});
 }
 

@@ -85,6 +85,7 @@ class Registrar {
   const ShardReplica& replica_;
   AttachedProcesses& processes_;
   Proposals& proposals_;
+  access::SharedGrants grants_;
   std::unordered_map<std::uint64_t, Client> clients_;  // By the hash of the client id.
   records::Epoch last_epoch_;                          // Epoch of the newest registered client.
   std::unordered_multiset<std::uint64_t> opening_;     // Hashes of clients whose Open is under way.

@@ -217,7 +217,7 @@ std::vector<WillToMatch> waiting_wills(const LocalShards& shards) {
     local.replica->shard().wills().for_each_unpublished(
         [&](records::WillNumber number, const records::DueWillRow& will) {
           wills.push_back({local.id, will.session, number, will.client_id, will.user_name,
-                           will.message, will.by_password});
+                           will.message, will.by_password, will.grant});
         });
   }
   return wills;

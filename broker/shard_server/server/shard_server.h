@@ -43,7 +43,7 @@ class ShardServer {
     balancer_.set_holds_wills(is_incomplete);
   }
   // Sets the rules that decide which messages the shards led here queue. Until the first call,
-  // every message is queued.
+  // only grants restrict a queue.
   void set_policy(const access::Policy& policy) { proposer_.set_policy(policy); }
   // Sets what other nodes learn by gossip about this process's clients and its disk.
   void set_load(const NodeLoad& load) { peers_.set_load(load); }

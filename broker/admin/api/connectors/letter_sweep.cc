@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "broker/admin/agent/scans.h"
 #include "broker/admin/api/connectors/letter_queue.h"
 #include "broker/admin/api/connectors/requeues.h"
 #include "broker/mqtt/text/connector_names.h"
@@ -93,7 +94,7 @@ class LetterSweep {
       return &state_.no_session;
     }
     // The rules may have changed, or the client id may be another user's by now.
-    const access::Principal principal{TenantId(), to.user};
+    const access::Principal principal{TenantId(), to.user, grant_from_text(to.grant)};
     if (to.user != mqtt::kConnectorUser &&
         !access_->policy->authorize({principal, letter.session}, access::Action::kSubscribe,
                                     mqtt::TopicName::from_checked(letter.topic))) {

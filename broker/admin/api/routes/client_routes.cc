@@ -9,14 +9,15 @@ struct ClientFacts {
   std::string client_id;
   std::optional<session::ConnectionFacts> connection;
   std::optional<session::SessionFacts> session;
+  std::optional<LoginFacts> login;
   std::vector<session::SubscriptionFacts> first_subscriptions;
   std::optional<session::WillFacts> will;
   std::optional<session::ClosingFacts> last_closed;
   std::optional<session::ClosingFacts> last_refused;
   std::vector<Missing> missing;
 };
-GODWIT_FIELDS(ClientFacts, client_id, connection, session, first_subscriptions, will, last_closed,
-              last_refused, missing);
+GODWIT_FIELDS(ClientFacts, client_id, connection, session, login, first_subscriptions, will,
+              last_closed, last_refused, missing);
 
 struct QueueContents {
   session::QueueFacts queue;
@@ -45,6 +46,7 @@ Outcome<ClientFacts> show_client(const Call& call) {
     client.session = holding->session;
     client.first_subscriptions = holding->subscriptions;
     client.will = holding->will;
+    client.login = found->judge()->login;
   } else if (!client.last_closed && !client.last_refused) {
     return no_such_client(found->missing);
   }

@@ -13,6 +13,21 @@ std::string by_rule(const std::optional<std::string>& rule) {
                                 : "No rule allows it.";
 }
 
+// Names the authenticator of `who`, and the claims on which the deciding rule rests.
+std::string by_login(std::string_view who, const std::optional<RightsFacts>& rights) {
+  if (!rights) {
+    return {};
+  }
+  std::string text =
+      fmt::format(" The authenticator `{}` has accepted the {}", rights->authenticator, who);
+  if (!rights->claims.empty()) {
+    text += fmt::format(
+        ", and the rule that {} the topic {} `{}`", rights->allowed ? "allows" : "denies",
+        rights->is_of_login ? "comes from" : "rests on", fmt::join(rights->claims, "` and `"));
+  }
+  return text + ".";
+}
+
 // Says why the client is not connected, if that is known.
 std::string why_away(const Situation& situation) {
   if (situation.ban) {
@@ -127,8 +142,7 @@ Explanation explain_delivery(const Situation& situation, const Holding& holding,
                              const session::SubscriptionFacts& subscription) {
   const LookReply& fronts = situation.client.fronts;
   const bool is_shared = mqtt::TopicFilter::from_checked(subscription.filter).is_shared();
-  // The rules of the client's own node decide.
-  const Holding& judged = fronts.in_front ? *fronts.in_front : holding;
+  const Holding& judged = *situation.client.judge();
   if (!judged.may_see) {
     return {"dropped", "not_authorized",
             "The client may not see the topic. " + by_rule(judged.rule)};
@@ -201,6 +215,12 @@ Explanation explain(const Situation& situation) {
   const std::optional<Explanation> refused = explain_publish(situation);
   Explanation explanation = refused ? *refused : explain_reception(situation);
   explanation.missing = situation.client.missing;
+  if (const Holding* judged = situation.client.judge(); judged != nullptr && !refused) {
+    explanation.rights = judged->rights;
+  }
+  explanation.publisher_rights = situation.publisher_rights;
+  explanation.detail +=
+      by_login("client", explanation.rights) + by_login("publisher", explanation.publisher_rights);
   return explanation;
 }
 

@@ -25,6 +25,7 @@ struct Situation {
   Lookup client = {};  // It lists only the subscriptions that match.
   // An ordinary subscription "$queue/…" of the client that would match as a shared one.
   std::optional<std::string> queue_filter = {};
+  std::optional<RightsFacts> publisher_rights = {};
 };
 
 struct Explanation {
@@ -34,8 +35,12 @@ struct Explanation {
   std::string detail;
   std::optional<session::SubscriptionFacts> subscription = {};
   std::vector<Missing> missing = {};
+  // These two are set for a client and a publisher that an authenticator has accepted.
+  std::optional<RightsFacts> rights = {};
+  std::optional<RightsFacts> publisher_rights = {};
 };
-GODWIT_FIELDS(Explanation, outcome, reason, detail, subscription, missing);
+GODWIT_FIELDS(Explanation, outcome, reason, detail, subscription, missing, rights,
+              publisher_rights);
 
 [[nodiscard]] Explanation explain(const Situation& situation);
 

@@ -22,6 +22,10 @@ struct Lookup {
     }
     return in_shard ? &*in_shard : nullptr;
   }
+  // Returns the holder whose login and rules decide: the client's own node if it is connected.
+  [[nodiscard]] const Holding* judge() const {
+    return fronts.in_front ? &*fronts.in_front : holding();
+  }
 };
 
 [[nodiscard]] Outcome<Lookup> look_up(const Call& call, const LookQuestion& question);

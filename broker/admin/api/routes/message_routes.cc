@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "base/encoding/base64.h"
+#include "broker/admin/agent/scans.h"
 #include "broker/admin/api/routes/explanation.h"
 #include "broker/admin/api/routes/publishing.h"
 #include "broker/mqtt/text/queue_prefix.h"
@@ -38,11 +39,30 @@ Outcome<Done> publish_one(const Call& call) {
   return after(publish_all(call, TenantId(), {one}), done);
 }
 
-void judge_publisher(const Call& call, const access::Policy& policy, Situation& situation) {
+// A publisher whose session has a grant is judged under it, unless the call names another user.
+Outcome<access::Principal> publisher_of(const Call& call) {
+  const access::Principal named{TenantId(), call.text("publisher_user")};
+  if (call.text("publisher").empty()) {
+    return named;
+  }
+  const auto found = look_up(call, {.client_id = call.text("publisher")});
+  if (!found) {
+    return fail(found.error());
+  }
+  const Holding* its = found->judge();
+  if (its == nullptr || its->grant.empty() ||
+      (!named.anonymous() && named.user_name.view() != its->session.user)) {
+    return named;
+  }
+  return access::Principal{TenantId(), its->session.user, grant_from_text(its->grant)};
+}
+
+void judge_publisher(const Call& call, const access::Policy& policy,
+                     const access::Principal& principal, Situation& situation) {
   const std::string publisher = call.text("publisher");
-  const access::Principal principal{TenantId(), call.text("publisher_user")};
   const access::Subject subject{principal, publisher};
   const mqtt::TopicName topic = situation.message.topic;
+  situation.publisher_rights = describe_rights(policy, subject, access::Action::kPublish, topic);
   situation.is_own_message = publisher == call.text("client_id");
   if ((call.has("publisher") || call.has("publisher_user")) &&
       !policy.authorize(subject, access::Action::kPublish, topic)) {
@@ -86,7 +106,11 @@ Outcome<Explanation> explain_message(const Call& call) {
   situation.has_leaders =
       std::ranges::count(situation.client.missing, call.own_name(), &Missing::node) == 0;
   const std::shared_ptr<const AccessState> access = call.host().access();
-  judge_publisher(call, *access->policy, situation);
+  const auto publisher = publisher_of(call);
+  if (!publisher) {
+    return fail(publisher.error());
+  }
+  judge_publisher(call, *access->policy, *publisher, situation);
   if (const Holding* holding = situation.client.holding(); access->bans != nullptr) {
     situation.ban = access->bans->find(
         {id, holding != nullptr ? holding->session.user : std::string_view(), {}},

@@ -105,8 +105,12 @@ declare namespace Api {
     node: string; address: string; by: string; reason: string; detail: string;
     milliseconds_ago: number;
   }
+  interface Login {
+    authenticator: string; roles: string[]; attributes: string[]; rules: string[] | null;
+    is_superuser: boolean; ends: string | null;
+  }
   interface Client {
-    connection: Connection | null; session: Session | null;
+    connection: Connection | null; session: Session | null; login: Login | null;
     will: { message: Message; delay_seconds: number } | null;
     last_closed: Closing | null; last_refused: Closing | null; missing: Missing[];
   }

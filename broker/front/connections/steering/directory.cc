@@ -122,7 +122,10 @@ session::SessionFacts Directory::facts() const {
           .connected = true,
           .expiry_interval_seconds = session.expiry_interval_seconds,
           .subscriptions = session.subscriptions.size() + session.shares.subscribed(),
-          .queue = queue()};
+          .queue = queue(),
+          .authenticator = session::authenticator_of(session.principal.grant),
+          .grant = session.principal.grant,
+          .login_end_milliseconds = login_end_of(*shown_->connection).milliseconds_since_1970};
 }
 
 std::optional<session::ConnectionFacts> Directory::connection() const {
@@ -144,7 +147,8 @@ std::optional<session::ConnectionFacts> Directory::connection() const {
       .maximum_packet_size = its.maximum_packet_size == UINT32_MAX
                                  ? std::nullopt
                                  : std::optional(its.maximum_packet_size),
-      .input_waits_for = what_input_waits_for(its)};
+      .input_waits_for = what_input_waits_for(its),
+      .authenticator = session::authenticator_of(session.principal.grant)};
 }
 
 std::optional<session::WillFacts> Directory::will(std::size_t payload_bytes_max) const {

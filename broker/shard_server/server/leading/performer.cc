@@ -113,8 +113,9 @@ struct Performer::Handlers {
     if (const auto* will = shard.wills().find(due.will);
         will != nullptr && !performer.holds_wills_) {
       performer.router_.to_fronts().tell(
-          LaneExchange::kRouter, WillToMatch{local.id, due.session, due.will, will->client_id,
-                                             will->user_name, will->message, will->by_password});
+          LaneExchange::kRouter,
+          WillToMatch{local.id, due.session, due.will, will->client_id, will->user_name,
+                      will->message, will->by_password, will->grant});
     }
   }
   void operator()(const shard::ConnectionLost& lost) const {

@@ -11,6 +11,7 @@ namespace godwit::shard_server {
 
 void Proposer::use(const access::Logins* logins, bool is_incomplete) {
   rules_.logins = is_incomplete ? nullptr : logins;
+  rules_.may_lack_rules = is_incomplete;
   if (!performer_.hold_wills(is_incomplete)) {
     return;
   }

@@ -34,6 +34,19 @@ function session_card(session) {
   }));
 }
 
+/** @type {(texts: string[]) => Child} */
+const code_lines = (texts) => texts.length ? texts.map((one) => el('div', {}, code(one))) : 'none';
+
+/** @type {(login: Api.Login | null) => Child} */
+const login_card = (login) => login && card('Login', facts({
+  'Authenticator': login.authenticator,
+  'Roles': code_lines(login.roles),
+  'Attributes': code_lines(login.attributes),
+  'Rules': login.rules && code_lines(login.rules),
+  'Superuser': login.is_superuser && 'yes',
+  'Ends': login.ends ?? 'never',
+}));
+
 /** @type {(title: string, closing: Api.Closing | null) => Child} */
 const closing_card = (title, closing) => closing && card(title, facts({
   'When': `${duration(closing.milliseconds_ago / 1000)} ago`,
@@ -45,9 +58,10 @@ const closing_card = (title, closing) => closing && card(title, facts({
 }));
 
 /** @param {Api.Client} client */
-const client_cards = ({connection, session, will, last_closed, last_refused}) => [
+const client_cards = ({connection, session, login, will, last_closed, last_refused}) => [
   connection_card(connection),
   session_card(session),
+  login_card(login),
   will && card('Will', message_details(will.message, {'Delay': duration(will.delay_seconds)})),
   closing_card('Last closing', last_closed),
   closing_card('Last refusal', last_refused),
