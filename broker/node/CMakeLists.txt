@@ -32,5 +32,5 @@ add_room(node
           store/edge_store.h store/stored_shards.h store/volatile_store.h
           shards/workers/lent_turns.h shards/workers/mail_budget.h shards/workers/worker_threads.h
   MAY_USE base os mqtt access crypto front records session shard gateway coap door net admin storage rocksdb membership replica
-          shard_server peer transport otlp config relay child connector runner
+          shard_server peer transport otlp config relay child connector runner login chain
   PACKAGES fmt::fmt nlohmann_json::nlohmann_json)

@@ -99,6 +99,14 @@ Node::Node(config::Loaded loaded, const Needs& needs, std::unique_ptr<ShardStore
              .queue_max = config_.limits.waiting_logins_max,
              .cache_key = random_key()},
             {logins_.authenticators(), pool_metrics_}),
+      chain_({.behind = pool_,
+              .clock = needs.clock,
+              .log = access_log_,
+              .is_local_user =
+                  [this](auto name) { return logins_.authenticators()->passwords.knows(name); },
+              .can_store_grants = [this] { return shards_->cluster().has_scale_level(); },
+              .listener_names = config::listener_names(config_.listeners),
+              .directory = config_.has_disk() ? config_.storage.directory : ""}),
       spans_(config_, files_.tracing_ca, needs.clock, needs.sink),
       connections_max_(os::connections_that_fit(
           config_.limits.connections_max, os::raise_open_files_limit(), files_of_others(config_))),
@@ -217,7 +225,10 @@ void Node::build_administration(config::Origins origins) {
       Connectors::Needs{needs_.clock, log_, *shards_, access_, service_, *mailboxes()[front]});
   operations_ = std::make_unique<NodeOperations>(
       sheets(), [this] { return health(); }, [this] { return cluster_page(); },
-      [this](MetricSheet& sheet) { connectors_->add_metrics(sheet); });
+      [this](MetricSheet& sheet) {
+        connectors_->add_metrics(sheet);
+        chain_.add_metrics(sheet);
+      });
   administration_ = std::make_unique<Administration>(
       NodeHost::Needs{needs_.clock, needs_.sink, *shards_, service_, access_, *operations_,
                       steering_.get(), backups_.get(), mailboxes(), config_.cluster.self,
@@ -233,7 +244,7 @@ void Node::build_administration(config::Origins origins) {
   reload_ = std::make_unique<Reload>(
       config::LoadedConfig{config_, std::move(origins)}, files_, needs_.ticket_key,
       Reload::Needs{needs_.sources, needs_.clock, needs_.sink, log_, access_, *administration_,
-                    listeners_, http_.get(), *shards_, *connectors_, service_metrics_});
+                    listeners_, http_.get(), *shards_, *connectors_, chain_, service_metrics_});
   if (config_.tls.reload_check_seconds > 0 && config::uses_tls(files_.certificates)) {
     service_.every(std::chrono::seconds(config_.tls.reload_check_seconds),
                    [this] { reload_->look_at_tls_files(); });

@@ -115,7 +115,8 @@ class Node {
   CurrentLogins logins_;
   MetricSheet pool_metrics_;
   net::AuthenticationPool pool_;
-  LoginGate gate_{pool_, !config_.cluster.is_edge()};
+  chain::Chain chain_;
+  LoginGate gate_{chain_, !config_.cluster.is_edge()};
   bool opens_gate_ = false;  // Only the service thread uses it.
   SpanExport spans_;
   const std::uint32_t connections_max_;  // The configured limit, capped by the open-file limit.

@@ -139,15 +139,17 @@ admin::ReloadFacts Reload::everything() {
   const UserChanges users = compare_users(users_, files->access.users);
   const bool has_new_rules = rules_ != files->access.rules;
   const bool has_new_certificates = std::exchange(stamp_, stamp) != stamp;
-  const std::size_t changed = changes.reloadable.size() + users.added + users.removed +
-                              users.changed + (has_new_rules ? 1U : 0U) +
-                              (has_new_certificates ? 1U : 0U);
   apply(next, *files);
+  const bool has_new_authenticators = needs_.chain.configure(files->authenticators);
+  const std::size_t changed = (has_new_authenticators ? 1U : 0U) + changes.reloadable.size() +
+                              users.added + users.removed + users.changed +
+                              (has_new_rules ? 1U : 0U) + (has_new_certificates ? 1U : 0U);
   take_reloadable_origins(running_, wanted->origins, origins_);
   admin::ReloadFacts facts{.applied = true};
   for (const auto& [name, has_changed] :
        {std::pair("users", users.added + users.removed + users.changed > 0),
         {"rules", has_new_rules},
+        {"authenticators", has_new_authenticators},
         {"certificates", has_new_certificates}}) {
     if (has_changed) {
       facts.changed.emplace_back(name);

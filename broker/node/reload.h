@@ -17,6 +17,7 @@
 #include "broker/config/files/access_load.h"
 #include "broker/config/files/loaded.h"
 #include "broker/config/load.h"
+#include "broker/login/chain/chain.h"
 #include "broker/node/admin/administration.h"
 #include "broker/node/connectors/connectors.h"
 #include "broker/node/listeners/listeners.h"
@@ -60,6 +61,7 @@ class Reload {
     net::HttpServer* http;  // It is null if http.bind is off.
     NodeShards& shards;
     Connectors& connectors;
+    chain::Chain& chain;
     MetricSheet& metrics;
   };
   // `running` and `files` are what the broker was started with.

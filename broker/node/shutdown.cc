@@ -14,6 +14,7 @@ void Node::start() {
   // Each part starts before the parts that send requests to it.
   administration_->start(sheets(), backups_ != nullptr ? &backups_->exchange() : nullptr);
   pool_.start();
+  chain_.configure(files_.authenticators);
   spans_.start();
   shards_->start();
   for (const std::unique_ptr<IoShare>& share : shares_) {
@@ -74,6 +75,7 @@ void Node::stop() {
   spans_.stop();
   // 5. The service thread stops last, so health requests and a second signal are served until here.
   service_.stop();
+  chain_.stop();  // Until here, a reload may configure it.
   keep_progress();
 }
 

@@ -28,7 +28,11 @@ Result<LoadedFiles, Problems> load_files(const Config& config,
   auto certificates = load_certificates(config, ticket_key);
   auto tokens = load_tokens(config.http.tokens_file);
   auto tracing_ca = load_tracing_ca(config.tracing.ca_file);
+  auto authenticators = chain::load(config.access.authenticators);
   Problems problems;
+  if (!authenticators) {
+    add_problems(authenticators.error(), problems);
+  }
   if (!tracing_ca) {
     problems.push_back(tracing_ca.error());
   }
@@ -45,7 +49,7 @@ Result<LoadedFiles, Problems> load_files(const Config& config,
     return fail(std::move(problems));
   }
   return LoadedFiles{std::move(*access), std::move(*certificates), std::move(*tokens),
-                     std::move(*tracing_ca)};
+                     std::move(*tracing_ca), std::move(*authenticators)};
 }
 
 Result<Loaded, Problems> load_all(const ConfigSources& sources,

@@ -6,6 +6,7 @@
 #include "broker/config/files/access_load.h"
 #include "broker/config/files/tls_load.h"
 #include "broker/config/load.h"
+#include "broker/login/chain/kinds.h"
 
 namespace godwit::config {
 
@@ -15,6 +16,7 @@ struct LoadedFiles {
   Certificates certificates;
   admin::Tokens tokens = {};
   std::string tracing_ca = {};
+  chain::Authenticators authenticators = {};
 };
 
 struct Loaded {

@@ -92,6 +92,7 @@ std::vector<std::string> still_in_force(const InForce& running, const Config* wa
       tokens_in_force(running.tokens, next.http.tokens_file),
       logins_in_force(running.users, next.access),
       rules_in_force(running.rules, next.access.rules_file),
+      running.config.access.authenticators.empty() ? "" : "the earlier keys of the authenticators",
       wanted != nullptr ? options_in_force(running.config, next) : "all earlier options"};
   std::erase(phrases, "");
   return phrases;
