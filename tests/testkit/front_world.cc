@@ -161,7 +161,7 @@ void FrontWorld::publish_internal(std::string_view topic, std::string_view paylo
 
 access::AuthenticationResult FrontWorld::answer(access::AuthenticationQuestion question) const {
   if (auto* step = std::get_if<access::ExchangeStep>(&question)) {
-    return methods.step(std::move(*step));
+    return authenticate_step ? authenticate_step(*step) : methods.step(std::move(*step));
   }
   return authenticate(std::get<access::Credentials>(question));
 }

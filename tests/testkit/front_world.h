@@ -147,6 +147,8 @@ class FrontWorld {
   std::function<access::AuthenticationResult(const access::Credentials&)> authenticate;
   // The methods of enhanced authentication; none by default.
   access::AuthenticationMethods methods;
+  // If it is set, it answers in place of `methods`, as an authenticator does.
+  std::function<access::AuthenticationResult(const access::ExchangeStep&)> authenticate_step;
   // If true, authentication results wait until answer_authentications().
   bool hold_authentications = false;
   void answer_authentications();

@@ -5,7 +5,7 @@ add_room_test(front LABELS pure
           cluster_costs_test.cc cluster_payloads_test.cc cluster_retained_limit_test.cc
           cluster_retained_test.cc cluster_rights_test.cc cluster_start_test.cc cluster_test.cc
           connect_refused_test.cc connect_test.cc denied_queue_test.cc durable_test.cc
-          client_events_test.cc queue_rules_test.cc stages_test.cc
+          client_events_test.cc grant_test.cc login_end_test.cc queue_rules_test.cc stages_test.cc
           forwarding_test.cc gauges_test.cc keep_alive_test.cc large_message_test.cc
           offers_test.cc peer_test.cc pending_acks_test.cc pending_retained_test.cc publish_test.cc
           reauthentication_test.cc resume_test.cc resumed_test.cc retained_race_test.cc

@@ -30,6 +30,14 @@ class Deployed : public testing::TestWithParam<Deployment> {
     }
   }
 
+  void start_at_scale_level(const testkit::WorldOptions& options) {
+    disk_.level = membership::kScaleLevel;
+    start(options);
+    if (cluster_ != nullptr) {
+      cluster_->raise_level();
+    }
+  }
+
   // Each node loses its power and its clients, and starts with these limits.
   void restart(const shard_server::ServerLimits& limits = {}) {
     if (cluster_ == nullptr) {

@@ -10,6 +10,18 @@
 namespace godwit::records {
 namespace {
 
+TEST(RowCodec, keeps_grants_also_if_it_cannot_read_them) {
+  for (const access::Grant& grant :
+       {*access::Grant::make({.authenticator = "fleet"}), access::Grant::decode("later")}) {
+    SessionRow session = some_session_taken_over();
+    session.login = {grant, 1'800'000'000'000};
+    session.formers.at(0).grant = grant;
+    EXPECT_EQ(decode_session(encode(session)).value(), session);
+    const DueWillRow will{.grant = grant};
+    EXPECT_EQ(decode_due_will(encode(will)).value(), will);
+  }
+}
+
 TEST(RowCodec, gives_back_every_row) {
   const ShardRow shard{from_milliseconds(9), SessionNumber(7), BlockNumber(8),
                        WillNumber(9),        Epoch(10),        11};
