@@ -4,9 +4,63 @@
 #include <utility>
 
 namespace godwit::access {
+namespace {
+
+// RFC 5280 allows 40 digits. An id has only the first digits of a number that is longer than this.
+constexpr std::size_t kSerialDigitsMax = 128;
+constexpr std::size_t kIssuerDigits = 8;
+
+template <class Test>
+std::string_view first_in_chain(std::string_view chain, Test test) {
+  while (!chain.empty()) {
+    const std::string_view id = chain.substr(0, chain.find(' '));
+    if (test(id)) {
+      return id;
+    }
+    chain.remove_prefix(std::min(chain.size(), id.size() + 1));
+  }
+  return {};
+}
+
+}  // namespace
+
+std::optional<std::string> parse_certificate_id(std::string_view text) {
+  if (text.find(':') != kIssuerDigits) {
+    return std::nullopt;
+  }
+  std::string digits(text);
+  std::erase(digits, ':');
+  // Some authorities issue negative numbers, although RFC 5280 forbids that.
+  const bool is_negative = digits.find('-') == kIssuerDigits;
+  digits.erase(kIssuerDigits, is_negative ? 1 : 0);
+  if (digits.size() == kIssuerDigits ||
+      digits.find_first_not_of("0123456789abcdefABCDEF") != std::string::npos) {
+    return std::nullopt;
+  }
+  for (char& digit : digits) {
+    digit = static_cast<char>(digit | 0x20);  // This bit makes a letter small, and 0 to 9 have it.
+  }
+  const std::size_t first =
+      std::min(digits.find_first_not_of('0', kIssuerDigits), digits.size() - 1);
+  return digits.substr(0, kIssuerDigits)
+      .append(is_negative ? ":-" : ":")
+      .append(digits, first, kSerialDigitsMax);
+}
+
+RevokedCertificates::RevokedCertificates(std::vector<std::string> ids) : sorted_(std::move(ids)) {
+  std::ranges::sort(sorted_);
+}
+
+std::string_view RevokedCertificates::find_in(std::string_view chain) const {
+  return first_in_chain(chain, [this](std::string_view id) {
+    return std::binary_search(sorted_.begin(), sorted_.end(), id);
+  });
+}
 
 void Bans::add(BanKind kind, std::string name, Instant until) {
-  if (kind != BanKind::kAddress) {
+  if (kind == BanKind::kCertificate) {
+    certificates_.insert_or_assign(std::move(name), until);
+  } else if (kind != BanKind::kAddress) {
     (kind == BanKind::kClient ? clients_ : users_).insert_or_assign(std::move(name), until);
   } else if (const auto range = AddressRange::parse(name)) {
     ranges_by_bits_[range->bits].insert_or_assign(range->prefix(range->bits), until);
@@ -23,6 +77,10 @@ std::optional<BanKind> Bans::find(const Who& who, Instant now) const {
   }
   if (holds(users_, who.user_name)) {
     return BanKind::kUser;
+  }
+  const auto is_banned = [&](std::string_view id) { return holds(certificates_, id); };
+  if (!first_in_chain(who.certificate_chain, is_banned).empty()) {
+    return BanKind::kCertificate;
   }
   const auto address = ranges_by_bits_.empty() ? std::nullopt : AddressRange::parse(who.host);
   const auto has_it = [&](const auto& some) {

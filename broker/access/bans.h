@@ -1,4 +1,8 @@
-// Bans keep clients out by client id, user name or range of IP addresses, each until its deadline.
+// Bans keep clients out by client id, user name, range of IP addresses or certificate, each until
+// its deadline.
+//
+// A certificate is named by its id, ISSUER:SERIAL, where ISSUER is OpenSSL's hash of the issuer's
+// name. A chain is a text with such ids, separated by blanks, which begins with the client's own.
 //
 // The object is immutable once it is shared with other threads. The class is pure.
 #pragma once
@@ -9,14 +13,31 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/time.h"
 #include "broker/access/address_range.h"
 
 namespace godwit::access {
 
-enum class BanKind : std::uint8_t { kClient, kUser, kAddress };
-inline constexpr std::array<std::string_view, 3> kBanKindNames{"client", "user", "address"};
+enum class BanKind : std::uint8_t { kClient, kUser, kAddress, kCertificate };
+inline constexpr std::array<std::string_view, 4> kBanKindNames{"client", "user", "address",
+                                                               "certificate"};
+
+// Returns the id in the one spelling that is compared, or nothing if the text is no id. Case,
+// leading zeros and colons within the serial number do not matter.
+[[nodiscard]] std::optional<std::string> parse_certificate_id(std::string_view text);
+
+// Holds the ids that the revocation lists of a listener name.
+class RevokedCertificates {
+ public:
+  explicit RevokedCertificates(std::vector<std::string> ids);
+  // Returns the first revoked id of the chain, or an empty text.
+  [[nodiscard]] std::string_view find_in(std::string_view chain) const;
+
+ private:
+  std::vector<std::string> sorted_;
+};
 
 class Bans {
  public:
@@ -25,6 +46,7 @@ class Bans {
     std::string_view client_id;
     std::string_view user_name;
     std::string_view host;
+    std::string_view certificate_chain = {};
   };
 
   // Ignores an address that AddressRange cannot read.
@@ -37,6 +59,7 @@ class Bans {
  private:
   std::map<std::string, Instant, std::less<>> clients_;
   std::map<std::string, Instant, std::less<>> users_;
+  std::map<std::string, Instant, std::less<>> certificates_;
   std::map<unsigned, std::map<AddressRange, Instant>> ranges_by_bits_;
 };
 

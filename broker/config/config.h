@@ -41,6 +41,10 @@ struct TlsCertificateConfig {
   std::string key_password;  // Secret. Empty: the key is not encrypted.
 };
 
+// These say what the user name and the client id of a CONNECT must be on a listener with TLS.
+enum class TlsUserName : std::uint8_t { kChecked, kIgnored };
+enum class TlsClientId : std::uint8_t { kAny, kUser };
+
 // The TLS settings of a listener with TLS or DTLS.
 struct TlsListenerConfig {
   TlsCertificateConfig certificate;
@@ -50,6 +54,8 @@ struct TlsListenerConfig {
   std::string crl_file;  // Empty: no certificate is revoked.
   CertificateIdentity identity = CertificateIdentity::kNone;
   std::string psk_file = {};  // Empty: no client has a pre-shared key.
+  TlsUserName user_name = TlsUserName::kChecked;
+  TlsClientId client_id = TlsClientId::kAny;
 };
 
 // The WebSocket settings of `listener.ws` and `listener.wss`.

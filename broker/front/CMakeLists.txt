@@ -5,6 +5,7 @@ add_room(front
           connections/admission/admission_window.cc connections/auth_flow.cc
           connections/client_ids.cc connections/connect_flow.cc connections/lifecycle.cc
           connections/ownership/lease_guard.cc connections/ownership/takeovers.cc
+          connections/ownership/proven_names.cc
           connections/registry.cc connections/session_end.cc connections/session_on_demand.cc
           connections/session_opens.cc connections/session_start.cc
           connections/steering/client_mover.cc connections/steering/directory.cc
@@ -33,7 +34,8 @@ add_room(front
           connections/admission/admission_window.h connections/admission/patience.h
           connections/auth_flow.h connections/client_ids.h connections/connect_flow.h
           connections/lifecycle.h connections/ownership/lease_guard.h
-          connections/ownership/takeovers.h connections/registry.h connections/session_end.h
+          connections/ownership/takeovers.h
+          connections/ownership/proven_names.h connections/registry.h connections/session_end.h
           connections/session_on_demand.h connections/session_opens.h connections/session_start.h
           connections/steering/client_mover.h connections/steering/directory.h
           connections/steering/steering.h

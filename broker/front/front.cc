@@ -69,9 +69,9 @@ void Front::identified(ConnectionIndex index, PeerIdentity identity, Turn& turn)
   if (!identity.address.empty()) {
     connection.address = std::move(identity.address);
   }
-  if (!identity.certificate_name.empty()) {
-    connection.certificate_name =
-        std::make_unique<const std::string>(std::move(identity.certificate_name));
+  if (!identity.certificate_name.empty() || !identity.certificate_chain.empty()) {
+    connection.proof = std::make_unique<const TlsProof>(
+        TlsProof{std::move(identity.certificate_name), std::move(identity.certificate_chain)});
   }
 }
 

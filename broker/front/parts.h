@@ -93,7 +93,7 @@ struct Front::Parts {
            !connection.is_connector;
   }
 
-  FrontSettings settings;  // Only the bans and the id of the node change (records::NodeNamed).
+  FrontSettings settings;  // Only the bans, the revocations and the id of the node change.
   access::Policy policy;   // Replaced as a whole; the parts below refer to this member.
   const Log log;
   Instant turn_time;  // Calls that can end a connection set it, for what an operator is told.

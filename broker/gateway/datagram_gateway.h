@@ -32,6 +32,7 @@ struct DatagramPeerFacts {
   bool answered_early = false;
   std::string address = {};      // It has the form "192.0.2.7:5683".
   std::string proven_name = {};  // A key or a certificate has proven it. It may be empty.
+  std::string certificate_chain = {};
 };
 
 // No function of the port calls the gateway.

@@ -9,7 +9,7 @@ add_room(net
           datagrams/datagram_probe.cc datagrams/datagrams.cc datagrams/dtls_connection.cc
           datagrams/dtls_cookies.cc datagrams/dtls_record.cc datagrams/dtls_server.cc
           datagrams/send_queue.cc datagrams/udp_socket.cc
-          io/gateway_mover.cc
+          io/gateway_mover.cc io/revocation.cc io/revocation.h
           io/handshakes.cc io/io_thread.cc io/io_thread_logins.cc io/io_thread_mail.cc
           layers/proxy_header.cc layers/proxy_transform.cc
           layers/server_layers.cc layers/stream.cc

@@ -107,6 +107,8 @@ IoProbe::IoProbe(MetricSheet& sheet, ThreadIndex thread)
       short_sends_(&sheet.add({kCounter, "godwit_network_short_sends_total",
                                "Flushes that left bytes behind because the socket was full."})),
       mailbox_full_(&mailbox_full_row(sheet)),
+      revoked_(&sheet.add({kCounter, "godwit_tls_revoked_connections_total",
+                           "Connections that a new revocation list has ended."})),
       cut_off_(&sheet.add({kCounter, "godwit_network_cut_off_total",
                            "Connections closed with output that the client did not take."})),
       handshakes_waiting_(&sheet.add({kGauge, "godwit_network_handshakes_waiting",

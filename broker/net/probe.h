@@ -69,6 +69,7 @@ class IoProbe {
   }
   void sent_short() { short_sends_->increment(); }
   void mailbox_was_full() { mailbox_full_->increment(); }
+  void connection_revoked() { revoked_->increment(); }
   void handshake_ended(HandshakeOutcome how) {
     handshakes_[static_cast<std::size_t>(how)]->increment();
   }
@@ -88,6 +89,7 @@ class IoProbe {
   Metric* flushes_;
   Metric* short_sends_;
   Metric* mailbox_full_;
+  Metric* revoked_;
   Metric* cut_off_;
   Metric* handshakes_waiting_;
   std::array<Metric*, static_cast<std::size_t>(HandshakeOutcome::kCount)> handshakes_{};

@@ -149,6 +149,7 @@ Result<std::unique_ptr<Node>, Problems> Node::build(config::Loaded loaded, const
                          .probe = node->listener_probe_,
                          .log = node->net_log_},
                         *node->mailboxes()[coap_thread(node->config_).value()], problems);
+  node->listeners_.connect(node->mailboxes());
   node->bound_ = node->listeners_.bound();
   node->bind_http(problems);
   node->amqp_.start(node->mailboxes(), problems);

@@ -89,6 +89,7 @@ struct ConnectionFacts {
   std::string user;
   std::string node;  // broker/admin fills this in.
   std::string address;
+  std::optional<std::string> certificates = {};  // This is a chain as in access/bans.h.
   std::string protocol;
   std::uint64_t connected_seconds = 0;
   std::uint64_t idle_seconds = 0;

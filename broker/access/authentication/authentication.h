@@ -48,6 +48,7 @@ class AuthenticationExchange {
 struct Origin {
   std::string address = {};    // Such as "192.0.2.7:40312".
   std::uint16_t listener = 0;  // This is a position in config::listener_names.
+  bool is_local = false;       // A gateway has made the client and its id.
 };
 
 // Holds the credentials of a CONNECT without an Authentication Method. The struct owns its data,

@@ -219,6 +219,7 @@ Outcome<RecordReply> Agent::reply_to(const RecordQuestion& question) {
   }
   // The fronts have the new rules and bans when they have taken these calls.
   RecordReply reply{.knows_ranges = true,
+                    .knows_certificates = true,
                     .ignores_user_names = host_.access()->ignores_user_names,
                     .lacks_user = !host_.access()->has_user(question.user)};
   return after(visits_.fronts([](front::Front& /*front*/, front::Turn& /*turn*/) {}), reply);

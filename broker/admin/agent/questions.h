@@ -37,7 +37,7 @@ GODWIT_FIELDS(session::SessionFacts, client_id, user, connected, node, shard,
               authenticator);
 GODWIT_FIELDS(session::ConnectionFacts, client_id, user, node, address, protocol, connected_seconds,
               idle_seconds, keep_alive_seconds, session_expiry_seconds, subscriptions, unsent_bytes,
-              unsent_bytes_max, maximum_packet_size, input_waits_for, authenticator);
+              unsent_bytes_max, maximum_packet_size, input_waits_for, authenticator, certificates);
 GODWIT_FIELDS(session::ClosingFacts, node, address, by, reason, detail, milliseconds_ago);
 GODWIT_FIELDS(session::WillFacts, message, delay_seconds);
 GODWIT_FIELDS(session::QueuedFacts, state, packet_id, message);
@@ -362,10 +362,11 @@ GODWIT_FIELDS(StatusQuestion, ok);
 // Version 0.2.0 sends none of the fields.
 struct RecordReply {
   bool knows_ranges = false;
+  bool knows_certificates = false;
   bool ignores_user_names = false;
   bool lacks_user = false;
 };
-GODWIT_FIELDS(RecordReply, knows_ranges, ignores_user_names, lacks_user);
+GODWIT_FIELDS(RecordReply, knows_ranges, knows_certificates, ignores_user_names, lacks_user);
 
 // The reply comes when the node has applied this record.
 struct RecordQuestion {

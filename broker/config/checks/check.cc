@@ -125,6 +125,11 @@ class ConfigChecker {
 
   void check_tls(const Listener& listener) {
     const TlsListenerConfig& tls = listener.config.tls;
+    if (tls.user_name == TlsUserName::kIgnored && tls.identity == CertificateIdentity::kNone &&
+        tls.psk_file.empty()) {
+      report(listener.option("user_name"), listener.instance,
+             "needs identity or psk_file; without them only the user name says who a client is");
+    }
     // Only a server that shows a certificate can ask for one.
     const bool has_only_keys = !tls.psk_file.empty() && tls.certificate.certificate_file.empty() &&
                                tls.certificate.key_file.empty() &&

@@ -38,6 +38,10 @@ template <>
 inline constexpr std::string_view kChoices<CertificateIdentity>[] = {
     "none", "common_name", "san_dns", "san_email", "san_uri"};
 template <>
+inline constexpr std::string_view kChoices<TlsUserName>[] = {"checked", "ignored"};
+template <>
+inline constexpr std::string_view kChoices<TlsClientId>[] = {"any", "user"};
+template <>
 inline constexpr std::string_view kChoices<Durability>[] = {"quorum-fsync", "memory"};
 template <>
 inline constexpr std::string_view kChoices<NodeRole>[] = {"storage", "edge"};

@@ -142,6 +142,24 @@ constexpr Option identity(std::string_view name, OptionField field) {
           .field = field};
 }
 
+constexpr Option tls_user_name(std::string_view name, OptionField field) {
+  return {.name = name,
+          .type = OptionType::kChoice,
+          .choices = "checked ignored",
+          .help =
+              "What becomes of the user name of a client whom a certificate or a key names. "
+              "`checked`: it must be absent or that name. `ignored`: it may be anything.",
+          .field = field};
+}
+
+constexpr Option tls_client_id(std::string_view name, OptionField field) {
+  return {.name = name,
+          .type = OptionType::kChoice,
+          .choices = "any user",
+          .help = "`user`: the client id must be the user name that the client has proven.",
+          .field = field};
+}
+
 constexpr Option psk_file(std::string_view name, OptionField field) {
   return {.name = name,
           .type = OptionType::kPath,
@@ -211,6 +229,8 @@ constexpr std::array kListenerRows = {
     crl_file("listener.tls.crl_file", TLS(crl_file)),
     identity("listener.tls.identity", TLS(identity)),
     psk_file("listener.tls.psk_file", TLS(psk_file)),
+    tls_user_name("listener.tls.user_name", TLS(user_name)),
+    tls_client_id("listener.tls.client_id", TLS(client_id)),
 #undef TLS
 
     bind("listener.ws.bind",
@@ -243,6 +263,8 @@ constexpr std::array kListenerRows = {
     crl_file("listener.wss.crl_file", WSS(crl_file)),
     identity("listener.wss.identity", WSS(identity)),
     psk_file("listener.wss.psk_file", WSS(psk_file)),
+    tls_user_name("listener.wss.user_name", WSS(user_name)),
+    tls_client_id("listener.wss.client_id", WSS(client_id)),
 #undef WSS
 
     bind("listener.http.bind", "Where HTTP clients connect, written as `listener.tcp.bind`.",
@@ -272,6 +294,7 @@ constexpr std::array kListenerRows = {
     crl_file("listener.https.crl_file", HTTPS(crl_file)),
     identity("listener.https.identity", HTTPS(identity)),
     psk_file("listener.https.psk_file", HTTPS(psk_file)),
+    tls_user_name("listener.https.user_name", HTTPS(user_name)),
 #undef HTTPS
 
     bind("listener.coap.bind",
@@ -328,6 +351,7 @@ constexpr std::array kListenerRows = {
     crl_file("listener.amqps.crl_file", AMQPS(crl_file)),
     identity("listener.amqps.identity", AMQPS(identity)),
     psk_file("listener.amqps.psk_file", AMQPS(psk_file)),
+    tls_user_name("listener.amqps.user_name", AMQPS(user_name)),
 #undef AMQPS
 
     Option{

@@ -96,6 +96,14 @@ struct StageSettings {
   std::uint32_t untraced_one_in = 0;
 };
 
+// These rules apply to the clients of one listener with TLS.
+struct TlsRules {
+  bool ignores_user_name = false;  // It applies only if the handshake has proven a name.
+  bool binds_client_id = false;    // The client id must be the proven user name.
+  // It is null until a reload, because until then each handshake has seen the present lists.
+  std::shared_ptr<const access::RevokedCertificates> revoked = {};
+};
+
 struct FrontSettings {
   ThreadIndex self;
   std::uint16_t thread_count = 1;
@@ -104,6 +112,7 @@ struct FrontSettings {
   TurnLimits turn;
   Offers offers;
   std::vector<std::string_view> gateway_prefixes;  // Only the ids of local clients may begin so.
+  std::vector<TlsRules> tls_rules;  // The index is the listener's number. The list may be shorter.
   ShardSettings shards;
   PendingAckLimits pending_acks;
   routing::ShareStrategy share_strategy = routing::ShareStrategy::kRoundRobin;

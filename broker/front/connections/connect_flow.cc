@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "broker/front/connections/ownership/proven_names.h"
 #include "broker/front/state/connect_packet.h"
 #include "broker/front/state/connector_peer.h"
 #include "broker/mqtt/text/connector_names.h"
@@ -87,10 +88,14 @@ void ConnectFlow::connect(Connection& connection, const mqtt::Frame& frame, Inst
     pending->client_id_assigned = true;
   }
   access::AuthenticationQuestion question = take_question(*packet, *pending);
-  std::visit([&](auto& one) { one.origin = {connection.address, connection.listener}; }, question);
+  std::visit(
+      [&](auto& one) {
+        one.origin = {connection.address, connection.listener, connection.is_local};
+      },
+      question);
   auto* credentials = std::get_if<access::Credentials>(&question);
-  if (credentials != nullptr && connection.certificate_name != nullptr) {
-    credentials->certificate_name = *connection.certificate_name;
+  if (credentials != nullptr && connection.proof != nullptr) {
+    add_proven_name(*credentials, connection, needs_.settings);
   }
   connection.state = Authenticating{std::move(pending)};
   needs_.wire.effect(Authenticate{connection.id, std::move(question)});
@@ -126,9 +131,17 @@ ReasonCode ConnectFlow::check(const Connection& connection, const mqtt::Connect&
 
 bool ConnectFlow::is_banned(Connection& connection, std::string_view client_id,
                             std::string_view user_name, Instant now) {
+  // A revocation list may have come since the handshake began.
+  if (!revoked_certificate_of(connection, needs_.settings).empty()) {
+    needs_.lifecycle.refuse(connection, client_id, ReasonCode::kNotAuthorized,
+                            kCertificateIsRevoked);
+    return true;
+  }
   const access::Bans* bans = needs_.settings.bans.get();
   if (bans == nullptr || connection.is_connector ||
-      !bans->find({client_id, user_name, session::host_in(connection.address)}, now)) {
+      !bans->find({client_id, user_name, session::host_in(connection.address),
+                   connection.certificate_chain()},
+                  now)) {
     return false;
   }
   needs_.lifecycle.refuse(connection, client_id, ReasonCode::kBanned);
@@ -154,8 +167,8 @@ void ConnectFlow::authenticated(Connection& connection, access::AuthenticationRe
   CHECK(waiting != nullptr);
   ReasonCode refusal = refusal_of(result.verdict);
   // A client with a certificate must log in under the certificate's name, with any method.
-  if (refusal == ReasonCode::kSuccess && connection.certificate_name != nullptr &&
-      result.principal.user_name != *connection.certificate_name) {
+  if (refusal == ReasonCode::kSuccess && !connection.certificate_name().empty() &&
+      result.principal.user_name.view() != connection.certificate_name()) {
     refusal = ReasonCode::kBadUserNameOrPassword;
   }
   if (refusal == ReasonCode::kSuccess && result.principal.user_name == mqtt::kConnectorUser) {
@@ -163,6 +176,12 @@ void ConnectFlow::authenticated(Connection& connection, access::AuthenticationRe
   }
   if (refusal != ReasonCode::kSuccess) {
     needs_.lifecycle.refuse(connection, client_id_of(connection), refusal, {}, result.cause);
+    return;
+  }
+  if (const std::string_view flaw =
+          fit_client_id(*waiting->connect, result.principal, connection, needs_.settings);
+      !flaw.empty()) {
+    needs_.lifecycle.refuse(connection, ReasonCode::kClientIdentifierNotValid, flaw);
     return;
   }
   std::unique_ptr<PendingConnect> pending = std::move(waiting->connect);
@@ -208,7 +227,7 @@ void ConnectFlow::ask_owner(Connection& connection, std::unique_ptr<PendingConne
   // An operator may have removed the user while the password was checked.
   if (const std::string_view user = connect->principal.user_name.view();
       !user.empty() && connect->principal.grant.empty() && !connection.is_connector &&
-      connection.certificate_name == nullptr && needs_.settings.logins != nullptr &&
+      connection.certificate_name().empty() && needs_.settings.logins != nullptr &&
       !needs_.settings.logins->can_log_in({user, false})) {
     needs_.lifecycle.refuse(connection, connect->key.client_id.view(),
                             ReasonCode::kBadUserNameOrPassword);
@@ -249,10 +268,15 @@ void ConnectFlow::hear_owner(const OpenAnswer& answer, Instant now) {
     needs_.session_opens.begin(*connection, std::move(connect), answer.epoch, now);
     return;
   }
-  connect->peer.address = std::move(connection->address);
-  if (connection->certificate_name != nullptr) {
-    connect->peer.certificate_name = *connection->certificate_name;
+  // A local client cannot move. It comes here only if its gateway has not known the proven user.
+  if (connection->is_local) {
+    needs_.lifecycle.refuse(*connection, connect->key.client_id.view(), ReasonCode::kServerBusy,
+                            "another thread still serves the session");
+    return;
   }
+  connect->peer.address = std::move(connection->address);
+  connect->peer.certificate_name = connection->certificate_name();
+  connect->peer.certificate_chain = connection->certificate_chain();
   connection->state = HandedOver{};
   needs_.probe.connection_handed_over();
   needs_.wire.effect(HandOver{connection->id.index, answer.owner, std::move(connect)});

@@ -76,7 +76,7 @@ void SessionOpens::ask_shard(Connection& connection) {
   if (connect->principal.anonymous()) {
     open.is_name_ignored = connect->has_user_name;
   } else {
-    open.by_certificate = connection.certificate_name != nullptr;
+    open.by_certificate = !connection.certificate_name().empty();
   }
   if (!connect->principal.grant.empty()) {
     open.login = {connect->principal.grant, connect->login_end.milliseconds_since_1970};

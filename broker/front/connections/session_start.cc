@@ -76,7 +76,7 @@ void SessionStart::begin(Connection& connection, const PendingConnect& connect, 
   slot.connection = &connection;
   slot.connected_at_seconds =
       static_cast<std::uint32_t>(session::whole_seconds(now.time_since_epoch()));
-  if (connection.certificate_name != nullptr) {
+  if (!connection.certificate_name().empty()) {
     slot.session.by_certificate = true;
   }
   slot.session.expiry_interval_seconds = connect.session_expiry_seconds;
@@ -163,6 +163,9 @@ bool SessionStart::send_connack(Connection& connection, const PendingConnect& co
   }
   if (connect.asks_public_name) {
     writer.pair(kViaProperty, public_name(needs_.settings.shards.placement_key));
+  }
+  if (connection.is_local && !connect.principal.grant.empty()) {
+    writer.pair(kProvenUserProperty, connect.principal.user_name.view());
   }
   if (connect.client_id_assigned) {
     writer.text(PropertyId::kAssignedClientIdentifier, connect.key.client_id);

@@ -56,6 +56,15 @@ class GatewayPort {
     }
   }
 
+  // The end of a login counts milliseconds since 1970, and 0 means none. No new request may use a
+  // login after its end, although the front may disconnect the client later.
+  [[nodiscard]] std::uint64_t login_end(ConnectionIndex client) const {
+    return login_end_of(at(client)).milliseconds_since_1970;
+  }
+  [[nodiscard]] bool has_passed(std::uint64_t end) const {
+    return end != 0 && settings_.milliseconds_since_1970() >= end;
+  }
+
   // This number changes with the users or the rules. A login from before is not used again.
   [[nodiscard]] std::uint32_t access_version() const { return access_version_; }
   void access_changed() { ++access_version_; }

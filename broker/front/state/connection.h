@@ -87,6 +87,12 @@ struct PendingAckLine {
   bool held_back = false;    // Nothing is read from this client.
 };
 
+// Holds what a TLS handshake has proven. The texts are those of PeerIdentity.
+struct TlsProof {
+  std::string name;
+  std::string chain;
+};
+
 struct Connection {
   ConnectionId id;
   ConnectionState state;
@@ -122,9 +128,17 @@ struct Connection {
   std::unique_ptr<PendingAckLine> pending_acks;    // Null until a publish has to wait.
   // Time of the last complete packet; until the connection is open, time of the last connect step.
   Instant last_packet{};
-  Instant timer_armed = kNever;  // Deadline in the timer wheel; kNever if there is none.
-  std::string address;           // For logs.
-  std::unique_ptr<const std::string> certificate_name;  // Null if no certificate names the client.
+  Instant timer_armed = kNever;           // Deadline in the timer wheel; kNever if there is none.
+  std::string address;                    // For logs.
+  std::unique_ptr<const TlsProof> proof;  // Null without a certificate or a pre-shared key.
+
+  // Returns an empty text if no certificate or key names the client.
+  [[nodiscard]] std::string_view certificate_name() const {
+    return proof == nullptr ? std::string_view() : proof->name;
+  }
+  [[nodiscard]] std::string_view certificate_chain() const {
+    return proof == nullptr ? std::string_view() : proof->chain;
+  }
 
   template <class State>
   [[nodiscard]] bool is() const {
@@ -196,6 +210,8 @@ class ConnectionTable {
   // Finds a connection by the number that shards use for it (number_of).
   [[nodiscard]] Connection* find(records::ConnectionNumber number);
   [[nodiscard]] std::size_t size() const { return size_; }
+  // All indexes are below this number.
+  [[nodiscard]] std::uint32_t slots() const { return end_; }
 
   template <class Visit>
   void for_each(Visit visit) {

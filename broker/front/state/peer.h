@@ -20,6 +20,9 @@ enum class PeerKind : std::uint8_t {
 inline constexpr std::string_view kHttpClientPrefix = "$http/";
 inline constexpr std::string_view kCoapClientPrefix = "$coap/";
 inline constexpr std::string_view kAmqpClientPrefix = "$amqp/";
+// In the CONNACK for a local client, this User Property has the user that an authenticator has
+// named.
+inline constexpr std::string_view kProvenUserProperty = "godwit-user";
 
 // Facts that are known when the connection is accepted.
 struct PeerInfo {
@@ -39,6 +42,8 @@ struct PeerInfo {
 struct PeerIdentity {
   std::string address;           // Address for logs; if empty, PeerInfo::address applies.
   std::string certificate_name;  // Name proven by a client certificate; empty means none.
+  std::string certificate_chain =
+      {};  // access/bans.h describes it. It is empty without a certificate.
 };
 
 }  // namespace godwit::front

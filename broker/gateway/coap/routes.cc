@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "broker/gateway/coap/clients/login_checker.h"
 #include "broker/gateway/coap/clients/observer.h"
 #include "broker/gateway/coap/clients/publisher.h"
 #include "broker/gateway/coap/clients/reader.h"
@@ -74,16 +75,53 @@ void route_cancel(const std::shared_ptr<Context>& context, const Ticket& ticket,
   login.make<SessionRemover>(std::move(settings), ticket);
 }
 
+void route_login(const std::shared_ptr<Context>& context, Ticket ticket, const Request& request) {
+  const gateway::DatagramPeer& peer = ticket.device->peer();
+  const gateway::DatagramPeerFacts facts = context->network->facts_of(peer);
+  if (!facts.proven_name.empty()) {
+    return ticket.refuse({Problem::kBadRequest, "The key or the certificate is the login."});
+  }
+  auto password = context->logins.collect(context->hash(request.tag, context->hash(peer)), request);
+  if (!password) {
+    return ticket.refuse({Problem::kIncomplete});
+  }
+  if (request.has_more_blocks()) {
+    return ticket.device->succeed(ticket.request);
+  }
+  ticket.login = std::make_shared<const KeptLogin>(
+      KeptLogin{facts.listener, std::string(request.user_name), *std::move(password)});
+  Login(context, ticket, {}).make<LoginChecker>({}, ticket);
+}
+
+// Returns null if the handle is not valid for this device.
+std::shared_ptr<const KeptLogin> login_named(Context& context, const Device& device,
+                                             std::string_view handle) {
+  const gateway::DatagramPeerFacts facts = context.network->facts_of(device.peer());
+  auto login = facts.proven_name.empty() ? context.logins.find(handle, facts.listener) : nullptr;
+  return login == nullptr || context.front.has_passed(login->end_milliseconds) ? nullptr : login;
+}
+
 }  // namespace
 
 Resource resource_of(const Context& context, const Request& request) {
   const unsigned kind =
       (request.kind == Request::kDiscover ? 1U : 0U) + (request.lists_collection ? 1U : 0U);
+  const std::uint64_t seed =
+      request.login_handle ? context.hash(as_bytes(*request.login_handle), kind) : kind;
   return static_cast<Resource>(
-      context.hash(as_bytes(request.topic), context.hash(as_bytes(request.client_name), kind)));
+      context.hash(as_bytes(request.topic), context.hash(as_bytes(request.client_name), seed)));
 }
 
 void route(const std::shared_ptr<Context>& context, Ticket ticket, Request& request, Type type) {
+  if (request.kind == Request::kLogin) {
+    return route_login(context, std::move(ticket), request);
+  }
+  if (request.login_handle) {
+    ticket.login = login_named(*context, *ticket.device, *request.login_handle);
+    if (ticket.login == nullptr) {
+      return ticket.refuse({Problem::kUnauthenticated, "The login is unknown or has expired."});
+    }
+  }
   if (request.publishes()) {
     return route_publish(context, std::move(ticket), request, type);
   }

@@ -16,13 +16,17 @@ Result<client::ClientSettings, Problem> login_of(std::string_view authorization)
   }
   const auto basic = http::credentials_in(authorization, "Basic");
   const auto encoded = basic ? basic : http::credentials_in(authorization, "Bearer");
+  if (!basic && encoded && std::ranges::count(*encoded, '.') == 2) {
+    settings.password = *encoded;
+    return settings;
+  }
   const Bytes decoded = from_base64(encoded.value_or("")).value_or(Bytes());
   const std::string_view text = as_text(decoded);
   const std::string_view user = text.substr(0, text.find(':'));
   if (user == text || mqtt::find_invalid_utf8(user)) {
-    return fail(
-        Problem{Problem::kUnauthenticated,
-                "Authorization must be Basic, or Bearer with a token of `godwit passwd --token`."});
+    return fail(Problem{Problem::kUnauthenticated,
+                        "Authorization must be Basic, or Bearer with a JWT or a token of `godwit "
+                        "passwd --token`."});
   }
   settings.user_name = user;
   settings.password = text.substr(user.size() + 1);

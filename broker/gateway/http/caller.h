@@ -12,7 +12,8 @@
 namespace godwit::door {
 
 // Returns the settings of a client with the credentials of an Authorization field. A bearer token
-// has the same form as Basic credentials. An empty field stands for no credentials.
+// with two dots is a password without a user name, and any other has the form of Basic credentials.
+// An empty field stands for no credentials.
 [[nodiscard]] Result<client::ClientSettings, Problem> login_of(std::string_view authorization);
 
 struct Origins {

@@ -105,7 +105,8 @@ void Door::serve(Connection& caller, const http::Request& request) {
     return caller.refuse(problem_of(mqtt::ReasonCode::kServerShuttingDown));
   }
   const std::string_view authorization = request.field("Authorization");
-  if (const ThreadIndex home = home_of(caller, authorization, context_);
+  if (const ThreadIndex home =
+          home_of(caller, authorization, context_, settings_.has_authenticators);
       home != context_.port.settings().self) {
     return caller.move_to(home);
   }

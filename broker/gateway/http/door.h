@@ -11,6 +11,7 @@ namespace godwit::door {
 struct DoorSettings {
   std::vector<std::vector<std::string>> origins;  // Each listener serves these foreign web pages.
   bool is_development = false;
+  bool has_authenticators = false;
 };
 
 // All doors of the result and of its copies share the limits of one node.

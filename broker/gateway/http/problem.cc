@@ -13,10 +13,12 @@ Problem problem_of(mqtt::ReasonCode reason) {
   switch (reason) {
     case kBadUserNameOrPassword:
       return {Problem::kUnauthenticated};
+    case kMaximumConnectTime:
+      return {Problem::kUnauthenticated, "The login has expired."};
     case kNotAuthorized:
       return {Problem::kForbidden};
     case kBanned:
-      return {Problem::kForbidden, "The user or the address is banned."};
+      return {Problem::kForbidden, "The user, the certificate or the address is banned."};
     case kTopicNameInvalid:
       return {Problem::kBadRequest, "A topic may not begin with $share/."};
     case kClientIdentifierNotValid:

@@ -34,7 +34,8 @@ class LocalClient : public LocalConnection, protected client::ClientEvents {
   // Returns false if a new request must log in anew.
   [[nodiscard]] bool is_current() const {
     return is_open() && now() < current_until_ &&
-           access_version_ == gateway_port().access_version();
+           access_version_ == gateway_port().access_version() &&
+           !gateway_port().has_passed(gateway_port().login_end(index()));
   }
   // Makes the client end with its present requests.
   void retire() { current_until_ = now(); }

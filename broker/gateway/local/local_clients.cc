@@ -59,12 +59,16 @@ LocalConnection* LocalClients::connect(const Caller& caller, const MakeConnectio
                                     .answered_early = caller.answered_early,
                                     .shakes_hands = true,
                                     .kind = front::PeerKind::kLocalClient,
-                                    .is_quiet = caller.is_quiet},
+                                    .is_quiet = caller.is_quiet,
+                                    .listener_number = caller.listener},
                                    turn);
   if (!index) {
     return nullptr;
   }
-  front_.identified(*index, {.certificate_name = std::string(caller.certificate_name)}, turn);
+  front_.identified(*index,
+                    {.certificate_name = std::string(caller.certificate_name),
+                     .certificate_chain = std::string(caller.certificate_chain)},
+                    turn);
   const Entry& entry = all_[index->value()] = {make(context_, *index), shared_.end()};
   next_sweep_ = std::min(next_sweep_, now() + Limits::kSweep);
   return entry.client.get();
@@ -89,10 +93,10 @@ void LocalClients::stop_sharing(Entry& entry) {
 // Only its last part can have a line end.
 const std::string& LocalClients::key_of(const Caller& caller) {
   fmt::memory_buffer key;
-  fmt::format_to(fmt::appender(key), FMT_COMPILE("{:x}\n{}\n{}\n{}\n{}\n{}"),
+  fmt::format_to(fmt::appender(key), FMT_COMPILE("{:x}\n{}\n{}\n{}\n{}\n{}\n{}"),
                  siphash(settings_.id_key, as_bytes(caller.credentials)), caller.credentials,
                  caller.listener, caller.host(), caller.purpose.value_or(""),
-                 caller.certificate_name);
+                 caller.certificate_chain, caller.certificate_name);
   return key_.assign(key.data(), key.size());
 }
 

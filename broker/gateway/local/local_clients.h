@@ -1,8 +1,9 @@
 // LocalClients owns the local clients of one I/O thread, gives them their turns, and lets requests
 // share a login.
 //
-// Requests may share a client if they have the same credentials, listener and host, whatever their
-// connection is: a load balancer sends the requests of several users over one connection.
+// Requests may share a client if they have the same credentials, certificate, listener and host,
+// whatever their connection is: a load balancer sends the requests of several users over one
+// connection.
 #pragma once
 
 #include <functional>
@@ -26,6 +27,7 @@ struct Caller {
   std::optional<std::string_view> purpose;  // Callers with the same one share a client.
   std::string_view id_prefix = front::kHttpClientPrefix;  // A generated client id begins so.
   bool is_quiet = true;                                   // See front::PeerInfo.
+  std::string_view certificate_chain = {};
 
   [[nodiscard]] std::string_view host() const { return address.substr(0, address.rfind(':')); }
 };

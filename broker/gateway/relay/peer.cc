@@ -18,10 +18,9 @@ Peer::Peer(Context& context, PeerId id, front::ConnectionIndex socket, std::uint
       listener_(listener),
       answered_early_(context.port.at(socket).answered_early),
       address_(context.port.at(socket).address),
+      certificate_name_(context.port.at(socket).certificate_name()),
+      certificate_chain_(context.port.at(socket).certificate_chain()),
       came_at_(context.clients.now()) {
-  if (const auto& name = context_.port.at(socket).certificate_name) {
-    certificate_name_ = *name;
-  }
   context_.strangers.insert(id_);
   context_.send({Kind::kPeer, id_, kSocket, 0,
                  as_bytes(std::string_view(certificate_name_).substr(0, Frame::kBodyBytesMax))});
@@ -84,7 +83,8 @@ Result<void, Violation> Peer::open(ChannelId channel) {
                                .certificate_name = certificate_name_,
                                .credentials = {},
                                .purpose = {},
-                               .is_quiet = false};
+                               .is_quiet = false,
+                               .certificate_chain = certificate_chain_};
   const auto make = [&](gateway::LocalContext& local, front::ConnectionIndex index) {
     return std::make_unique<Channel>(local, index,
                                      Channel::Place{context_, channels_, id_, channel});

@@ -52,7 +52,8 @@ class Peer {
   const std::uint16_t listener_;
   const bool answered_early_;
   const std::string address_;
-  std::string certificate_name_;
+  const std::string certificate_name_;
+  const std::string certificate_chain_;
   const Instant came_at_;
   Instant ends_by_ = kNever;
   Channel::List channels_;

@@ -36,9 +36,10 @@ DatagramProbe::DatagramProbe(MetricSheet& sheet)
                                 {MetricKind::kCounter, "godwit_dtls_handshakes_total",
                                  "DTLS handshakes, by how they ended.", "outcome"},
                                 {"done", "failed", "late", "crowded_out", "abandoned"})),
-      closed_(labelled_rows(sheet,
-                            {MetricKind::kCounter, "godwit_dtls_closed_total",
-                             "DTLS associations that have ended.", "reason"},
-                            {"by_peer", "failed", "replaced", "crowded_out", "key_removed"})) {}
+      closed_(labelled_rows(
+          sheet,
+          {MetricKind::kCounter, "godwit_dtls_closed_total", "DTLS associations that have ended.",
+           "reason"},
+          {"by_peer", "failed", "replaced", "crowded_out", "key_removed", "revoked"})) {}
 
 }  // namespace godwit::net

@@ -24,7 +24,15 @@ enum class DatagramDrop : std::uint8_t {
 enum class DtlsOutcome : std::uint8_t { kDone, kFailed, kLate, kCrowdedOut, kAbandoned, kCount };
 
 // This is the reason why an association has ended.
-enum class DtlsEnd : std::uint8_t { kByPeer, kFailed, kReplaced, kCrowdedOut, kKeyRemoved, kCount };
+enum class DtlsEnd : std::uint8_t {
+  kByPeer,
+  kFailed,
+  kReplaced,
+  kCrowdedOut,
+  kKeyRemoved,
+  kRevoked,
+  kCount
+};
 
 class DatagramProbe {
  public:

@@ -100,10 +100,12 @@ void Datagrams::send(const gateway::DatagramPeer& peer, ByteView datagram) {
 
 gateway::DatagramPeerFacts Datagrams::facts_of(const gateway::DatagramPeer& peer) const {
   const UdpListener& listener = listeners_[peer.socket];
+  const DtlsConnection* secure = dtls_->serves(peer.socket) ? &dtls_->connection_of(peer) : nullptr;
   return {.listener = listener.number,
           .answered_early = listener.answered_early,
           .address = address_text(peer),
-          .proven_name = dtls_->serves(peer.socket) ? dtls_->name_of(peer) : std::string()};
+          .proven_name = secure != nullptr ? secure->name() : std::string(),
+          .certificate_chain = secure != nullptr ? secure->chain() : std::string()};
 }
 
 }  // namespace godwit::net

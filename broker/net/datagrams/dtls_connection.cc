@@ -150,6 +150,7 @@ void DtlsConnection::finish_handshake() {
   }
   measure();
   name_ = proven_name(connection, context_->identity());
+  chain_ = proven_chain(connection);
   append(key_, context_->key_of(psk_identity(connection)));
   context_.reset();
   SSL_free_buffers(connection);

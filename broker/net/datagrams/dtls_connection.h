@@ -51,6 +51,10 @@ class DtlsConnection {
   [[nodiscard]] bool write(ByteView datagram);
   void close();
   [[nodiscard]] const std::string& name() const { return name_; }
+  [[nodiscard]] const std::string& chain() const { return chain_; }
+  [[nodiscard]] bool is_revoked_by(const TlsContext& context) const {
+    return context.revoked() != nullptr && !context.revoked()->find_in(chain_).empty();
+  }
   // Returns true if the peer has proven a pre-shared key that `context` does not give it.
   [[nodiscard]] bool has_lost_key(const TlsContext& context) const;
 
@@ -71,6 +75,7 @@ class DtlsConnection {
   DtlsIo io_;
   std::unique_ptr<ssl_st, Free> connection_;
   std::string name_;
+  std::string chain_;
   Bytes key_;
   const char* problem_ = "";
   std::size_t cipher_bytes_ = 0;  // A record's nonce and tag take this much.

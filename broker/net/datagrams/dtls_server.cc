@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/check.h"
+#include "broker/front/connections/ownership/proven_names.h"
 
 namespace godwit::net {
 
@@ -27,11 +28,23 @@ std::size_t DtlsServer::Hash::operator()(const DatagramPeer& address) const {
 
 void DtlsServer::set_contexts(std::vector<std::shared_ptr<const TlsContext>> contexts) {
   contexts_ = std::move(contexts);
+  unchecked_.clear();
   for (auto next = finished_.order.begin(); next != finished_.order.end();) {
     const auto peer = next++;
     if (peer->connection.has_lost_key(*contexts_[peer->address.socket])) {
       end(peer, DtlsEnd::kKeyRemoved, kKeyIsGone);
+    } else if (!peer->connection.chain().empty()) {
+      unchecked_.push_back(peer->address);
     }
+  }
+}
+
+void DtlsServer::check_next_certificate() {
+  const auto found = finished_.places.find(unchecked_.back());
+  unchecked_.pop_back();
+  if (found != finished_.places.end() &&
+      found->second->connection.is_revoked_by(*contexts_[found->first.socket])) {
+    end(found->second, DtlsEnd::kRevoked, front::kCertificateIsRevoked);
   }
 }
 
@@ -136,6 +149,10 @@ void DtlsServer::schedule(Place peer, Instant at) {
 }
 
 void DtlsServer::step(Instant now) {
+  if (!unchecked_.empty()) {
+    check_next_certificate();
+    return;
+  }
   const Place peer = agenda_.begin()->second;
   if (now >= peer->deadline) {
     give_up(peer, DtlsOutcome::kLate, "the handshake took too long");
@@ -160,10 +177,12 @@ void DtlsServer::step(Instant now) {
 }
 
 void DtlsServer::admit(Place peer) {
-  // The keys may have been reloaded during the handshake.
-  if (peer->connection.has_lost_key(*contexts_[peer->address.socket])) {
+  // The keys and the revocation lists may have been reloaded during the handshake.
+  const TlsContext& context = *contexts_[peer->address.socket];
+  if (const bool is_revoked = peer->connection.is_revoked_by(context);
+      is_revoked || peer->connection.has_lost_key(context)) {
     peer->connection.close();
-    give_up(peer, DtlsOutcome::kFailed, kKeyIsGone);
+    give_up(peer, DtlsOutcome::kFailed, is_revoked ? front::kCertificateIsRevoked : kKeyIsGone);
     return;
   }
   if (const auto old = finished_.places.find(peer->address); old != finished_.places.end()) {
@@ -223,10 +242,10 @@ void DtlsServer::send(const DatagramPeer& peer, ByteView datagram) {
   }
 }
 
-const std::string& DtlsServer::name_of(const DatagramPeer& peer) const {
+const DtlsConnection& DtlsServer::connection_of(const DatagramPeer& peer) const {
   const Peer* found = find(peer);
   CHECK(found != nullptr);
-  return found->connection.name();
+  return found->connection;
 }
 
 void DtlsServer::close_all() {

@@ -42,17 +42,22 @@ class DtlsServer {
   DtlsServer(const Needs& needs, const DtlsLimits& limits) : needs_(needs), limits_(limits) {}
 
   // Takes the contexts by DatagramPeer::socket, and closes the peers whose key they lack.
+  // Later steps close the peers whose certificate they revoke.
   void set_contexts(std::vector<std::shared_ptr<const TlsContext>> contexts);
   [[nodiscard]] bool serves(std::uint16_t socket) const { return contexts_[socket] != nullptr; }
 
   void receive(const Datagram& datagram, Instant now);
   void send(const gateway::DatagramPeer& peer, ByteView datagram);
-  [[nodiscard]] const std::string& name_of(const gateway::DatagramPeer& peer) const;
+  [[nodiscard]] const DtlsConnection& connection_of(const gateway::DatagramPeer& peer) const;
 
   [[nodiscard]] Instant next_deadline() const {
+    if (!unchecked_.empty()) {
+      return Instant::min();
+    }
     return agenda_.empty() ? kNever : agenda_.begin()->first;
   }
-  // Works on the handshake that is due first. The next deadline must have come.
+  // Checks one certificate, or works on the handshake that is due first. The next deadline must
+  // have come.
   void step(Instant now);
   // Says goodbye to all peers, and does not tell the gateway.
   void close_all();
@@ -90,6 +95,7 @@ class DtlsServer {
   void keep_for_step(Place peer, const DtlsRecord& record);
   void decrypt(Place peer, const DtlsRecord& record);
   void schedule(Place peer, Instant at);
+  void check_next_certificate();
   void admit(Place peer);
   void give_up(Place peer, DtlsOutcome how, std::string_view what);
   void end(Place peer, DtlsEnd why, std::string_view what);
@@ -102,7 +108,8 @@ class DtlsServer {
   DtlsCookies cookies_;
   Table unfinished_;
   Table finished_;
-  Agenda agenda_;  // Each unfinished handshake has one entry.
+  Agenda agenda_;                                 // Each unfinished handshake has one entry.
+  std::vector<gateway::DatagramPeer> unchecked_;  // The latest lists may revoke these peers.
   std::uint64_t last_association_ = 0;
   std::array<std::byte, kDatagramBytesMax> plain_ = {};
 };

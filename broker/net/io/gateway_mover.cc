@@ -31,9 +31,8 @@ HandedOver GatewayMover::take_out(ConnectionIndex index, front::Turn& turn) {
   GatewayMove& move = *moved.of_gateway;
   move.gateway = socket.gateway;
   move.peer.address = connection.address;
-  if (connection.certificate_name != nullptr) {
-    move.peer.certificate_name = *connection.certificate_name;
-  }
+  move.peer.certificate_name = connection.certificate_name();
+  move.peer.certificate_chain = connection.certificate_chain();
   for (ByteView chunk; connection.write_buffer.gather({&chunk, 1}) == 1;) {
     move.output += as_text(chunk);
     needs_.front.written(index, chunk.size(), turn);

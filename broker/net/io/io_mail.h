@@ -73,13 +73,21 @@ struct FrontCall {
   std::function<void(front::Front&, front::Turn&)> call;
 };
 
+// A reload sends these lists, by listener. The thread then sends itself this item without lists,
+// until it has looked at all its connections (io/revocation.h).
+struct Revocations {
+  std::vector<std::shared_ptr<const access::RevokedCertificates>> lists;
+  std::uint32_t next_slot = 0;
+};
+
 // Tells the thread to stop and to finish by the drain deadline.
 struct Stop {
   std::string server_reference;  // Where the clients should go; it may be empty.
 };
 
-using IoMail = std::variant<front::MailBatch, NewSocket, HandedOver, AuthenticationDone,
-                            InternalPublishes, FrontCall, ShardAnswers, DatagramSetup, Stop>;
+using IoMail =
+    std::variant<front::MailBatch, NewSocket, HandedOver, AuthenticationDone, InternalPublishes,
+                 FrontCall, ShardAnswers, DatagramSetup, Revocations, Stop>;
 using IoMailbox = Mailbox<IoMail>;
 
 }  // namespace godwit::net

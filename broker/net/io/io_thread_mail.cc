@@ -1,8 +1,10 @@
 // Handles the mail that an I/O thread receives from other threads and posts to them.
+#include <type_traits>
 #include <utility>
 
 #include "base/check.h"
 #include "broker/net/io/io_thread.h"
+#include "broker/net/io/revocation.h"
 
 namespace godwit::net {
 
@@ -35,11 +37,18 @@ void IoThread::take_mail(front::Turn& turn) {
 }
 
 bool IoThread::take_drained(front::Turn& turn) {
+  const auto take_one = [&]<class Item>(Item& item) {
+    if constexpr (std::is_same_v<Item, Revocations>) {
+      RevocationSweep{needs_.front, sockets_, closer_, mailbox_, probe_, log_}.step(item, turn);
+    } else {
+      take(item, turn);
+    }
+  };
   while (mail_taken_ < mail_.size()) {
     if (!needs_.front.wants_mail()) {
       return false;
     }
-    std::visit([&](auto& item) { take(item, turn); }, mail_[mail_taken_++]);
+    std::visit(take_one, mail_[mail_taken_++]);
     flush_if_much(turn);
   }
   mail_.clear();

@@ -41,6 +41,7 @@ enum class Layer : std::uint8_t { kProxy, kTls, kWebSocket, kCount };
 struct PeerFacts {
   std::string address;  // Address from a PROXY header: "192.0.2.7:40312"; empty: the socket's.
   std::string certificate_name;  // Name proven by a certificate or a pre-shared key, or empty.
+  std::string certificate_chain = {};  // access/bans.h describes it.
 };
 
 class Transform {

@@ -38,7 +38,8 @@ class Reader::StreamSink final : public DecodedSink {
   StreamSink(Reader& reader, ConnectionIndex index, front::Turn& turn)
       : reader_(reader), index_(index), turn_(turn) {}
   void ready(const PeerFacts& facts) override {
-    reader_.needs_.front.identified(index_, {facts.address, facts.certificate_name}, turn_);
+    reader_.needs_.front.identified(
+        index_, {facts.address, facts.certificate_name, facts.certificate_chain}, turn_);
   }
   void decoded(std::span<std::byte> bytes) override { reader_.deliver(index_, bytes, turn_); }
 

@@ -36,7 +36,8 @@ coap::Settings coap_settings(const config::Config& config) {
 gateway::GatewaySettings gateway_settings(const config::Config& config) {
   gateway::GatewaySettings settings;
   settings.makers[gateway::GatewayId::kHttp] = door::door_with(
-      {door_origins(config.listeners), config.profile == config::Profile::kDevelopment});
+      {door_origins(config.listeners), config.profile == config::Profile::kDevelopment,
+       !config.authenticators.empty()});
   if (!config.listeners.coap.empty() || !config.listeners.coaps.empty()) {
     settings.makers[gateway::GatewayId::kCoap] = coap::server_with(coap_settings(config));
   }

@@ -36,6 +36,7 @@ front::FrontSettings front_settings(const config::Config& config, const HashKey&
       .server_reference = config.mqtt.server_reference,
       .server_has_moved = config.mqtt.server_has_moved};
   settings.gateway_prefixes = gateway_prefixes(config.listeners);
+  settings.tls_rules = tls_rules(config.listeners);
   settings.share_strategy = strategy_of(config.mqtt.shared_subscriptions);
   settings.shares_local_first =
       config.mqtt.shared_subscriptions == config::SharedSubscriptions::kLocalFirst;

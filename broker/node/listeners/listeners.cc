@@ -115,6 +115,13 @@ void Listeners::set_tls(const config::TlsContexts& contexts) {
   for (const Numbered& one : listeners_) {
     one.listener->set_tls(contexts[one.number]);
   }
+  net::Revocations revocations;
+  for (const auto& context : contexts) {
+    revocations.lists.push_back(context == nullptr ? nullptr : context->revoked());
+  }
+  for (net::IoMailbox* thread : threads_) {
+    thread->post_always(revocations);
+  }
   if (udp_thread_ != nullptr) {
     udp_thread_->post_always(net::DatagramSetup{{}, contexts});
   }
@@ -139,6 +146,17 @@ std::vector<std::vector<std::string>> door_origins(const config::ListenersConfig
     }
   }
   return origins;
+}
+
+std::vector<front::TlsRules> tls_rules(const config::ListenersConfig& config) {
+  std::vector<front::TlsRules> rules;
+  for (const config::ListenerKind& kind : config::kListenerKinds) {
+    for (const config::ListenerConfig& listener : config.*kind.list) {
+      rules.push_back({.ignores_user_name = listener.tls.user_name == config::TlsUserName::kIgnored,
+                       .binds_client_id = listener.tls.client_id == config::TlsClientId::kUser});
+    }
+  }
+  return rules;
 }
 
 std::vector<config::Durability> listener_durabilities(const config::ListenersConfig& config) {

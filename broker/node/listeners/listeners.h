@@ -33,6 +33,8 @@ class Listeners {
   // `udp_thread` gets the UDP sockets, and serves them as long as it runs.
   void bind(const config::Config& config, const config::TlsContexts& contexts,
             const net::Listener::Needs& needs, net::IoMailbox& udp_thread, Problems& problems);
+  // These I/O threads get the revocation lists of each reload.
+  void connect(std::vector<net::IoMailbox*> threads) { threads_ = std::move(threads); }
   void start();
   void close();
   // Sets the TLS contexts for new connections. `contexts` must have as many elements as in `bind`.
@@ -64,6 +66,7 @@ class Listeners {
 
   std::vector<net::UdpListener> udp_;     // It is empty again after `bind`.
   net::IoMailbox* udp_thread_ = nullptr;  // It is null without UDP sockets.
+  std::vector<net::IoMailbox*> threads_;
   std::vector<Numbered> listeners_;
   std::vector<BoundAddress> bound_;
   bool is_development_ = false;
@@ -74,6 +77,8 @@ class Listeners {
 // Returns the foreign origins that the HTTP door serves, by listener number.
 [[nodiscard]] std::vector<std::vector<std::string>> door_origins(
     const config::ListenersConfig& config);
+// Returns the rules by listener number.
+[[nodiscard]] std::vector<front::TlsRules> tls_rules(const config::ListenersConfig& config);
 // Returns the durabilities by listener number.
 [[nodiscard]] std::vector<config::Durability> listener_durabilities(
     const config::ListenersConfig& config);

@@ -47,7 +47,7 @@ GODWIT_FIELDS(RulesCursor, after, line);
 namespace {
 
 // A record keeps nobody out at a node that lacks this.
-enum class Ability : std::uint8_t { kNone, kUserNames, kRanges };
+enum class Ability : std::uint8_t { kNone, kUserNames, kRanges, kCertificates };
 
 // The answer to a change that every node applies.
 struct Success {
@@ -72,6 +72,8 @@ Done confirm_record(const Call& call, const Publication& record, Success success
     } else if (needed == Ability::kRanges && !reply.knows_ranges) {
       gathered.missing.push_back(
           {node, "It runs version 0.2.0, and lets the range in until it is upgraded."});
+    } else if (needed == Ability::kCertificates && !reply.knows_certificates) {
+      gathered.missing.push_back({node, "It lets the certificate in until it is upgraded."});
     }
   }
   if (!gathered.missing.empty()) {
@@ -313,6 +315,14 @@ Outcome<Done> change_ban(const Call& call) {
                      "`name` has bits behind its prefix. The whole range is " + name + '.');
     }
     needed = range->is_single() ? Ability::kNone : Ability::kRanges;
+  } else if (kind == "certificate") {
+    name = access::parse_certificate_id(name).value_or("");
+    if (name.empty()) {
+      return problem(
+          kInvalid,
+          "`name` must be ISSUER:SERIAL, as `openssl x509 -issuer_hash -serial` prints the two.");
+    }
+    needed = Ability::kCertificates;
   }
   return store_record(
       call, kBanRecord, kind + ':' + name,
@@ -410,10 +420,10 @@ std::vector<Route> ban_routes() {
                             .type = Parameter::Type::kChoice,
                             .help = "What is banned",
                             .is_required = true,
-                            .choices = "client user address"};
+                            .choices = "client user address certificate"};
   constexpr Parameter kName{
       .name = "name",
-      .help = "The client id, user name, IP address, or range such as 10.0.0.0/8",
+      .help = "The client id, user name, IP address, range such as 10.0.0.0/8, or ISSUER:SERIAL",
       .is_required = true,
       .max = kRecordTextBytesMax};
   return {

@@ -77,7 +77,7 @@ declare namespace Api {
   interface Connection {
     client_id: string; user: string; node: string; address: string; protocol: string;
     connected_seconds: number; idle_seconds: number; keep_alive_seconds: number;
-    subscriptions: number; unsent_bytes: number; input_waits_for: string | null;
+    subscriptions: number; unsent_bytes: number; input_waits_for: string | null; certificates: string | null;
   }
   interface Queue {
     messages: number; bytes: number; messages_max: number; bytes_max: number; in_flight: number;

@@ -136,6 +136,8 @@ std::optional<session::ConnectionFacts> Directory::connection() const {
       .client_id = std::string(client_id()),
       .user = std::string(user()),
       .address = its.address,
+      .certificates =
+          its.certificate_chain().empty() ? std::nullopt : std::optional(its.proof->chain),
       .protocol = protocol_name(its.version),
       .connected_seconds = session::whole_seconds(needs_.now - since),
       .idle_seconds = session::whole_seconds(needs_.now - its.last_packet),

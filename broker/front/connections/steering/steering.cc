@@ -1,5 +1,6 @@
 #include "broker/front/connections/steering/steering.h"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -77,21 +78,33 @@ void Steering::expel(const access::Bans& who, std::string_view explanation) {
         connection.is<Open>() || connection.is<AwaitShard>() || connection.is<AwaitOpen>();
     if (!has_logged_in || connection.is_connector ||
         !who.find({client_id_of(connection), user_name_of(connection),
-                   session::host_in(connection.address)},
+                   session::host_in(connection.address), connection.certificate_chain()},
                   needs_.now)) {
       return;
     }
-    InShard* its = connection.is<Open>() ? connection.slot()->in_shard.get() : nullptr;
-    if (its != nullptr && its->will) {
-      its->keeps_will = false;
-      needs_.probe.denied(DeniedAction::kWill);
-    }
-    // A gateway would tell its caller to try again after an administrative action.
-    needs_.lifecycle.disconnect(connection,
-                                connection.is_local ? mqtt::ReasonCode::kNotAuthorized
-                                                    : mqtt::ReasonCode::kAdministrativeAction,
-                                explanation);
+    expel(connection.id.index, explanation);
   });
+}
+
+void Steering::expel(ConnectionIndex index, std::string_view explanation) {
+  Connection& connection = needs_.connections.at(index);
+  InShard* its = connection.is<Open>() ? connection.slot()->in_shard.get() : nullptr;
+  if (its != nullptr && its->will) {
+    its->keeps_will = false;
+    needs_.probe.denied(DeniedAction::kWill);
+  }
+  // A gateway would tell its caller to try again after an administrative action.
+  needs_.lifecycle.disconnect(connection,
+                              connection.is_local ? mqtt::ReasonCode::kNotAuthorized
+                                                  : mqtt::ReasonCode::kAdministrativeAction,
+                              explanation);
+}
+
+void Steering::set_revoked(std::size_t listener,
+                           std::shared_ptr<const access::RevokedCertificates> revoked) {
+  std::vector<TlsRules>& all = needs_.settings.tls_rules;
+  all.resize(std::max(all.size(), listener + 1));
+  all[listener].revoked = std::move(revoked);
 }
 
 }  // namespace godwit::front

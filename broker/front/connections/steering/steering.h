@@ -57,6 +57,11 @@ class Steering {
   void set_bans(std::shared_ptr<const access::Bans> bans);
   // Disconnects the clients that `who` names and drops their wills, without keeping them out.
   void expel(const access::Bans& who, std::string_view explanation);
+  void expel(ConnectionIndex index, std::string_view explanation);
+  // Keeps these certificates from logging in. The caller ends the connections that have one.
+  void set_revoked(std::size_t listener,
+                   std::shared_ptr<const access::RevokedCertificates> revoked);
+  [[nodiscard]] std::uint32_t connection_slots() const { return needs_.connections.slots(); }
   // Each of the two is null if none runs.
   void set_traces(std::shared_ptr<const session::Traces> traces,
                   std::shared_ptr<const session::Traces> watches) {

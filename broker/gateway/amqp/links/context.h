@@ -21,6 +21,7 @@
 namespace godwit::amqp {
 
 inline constexpr std::string_view kClientPrefix = "$amqp/";
+inline constexpr std::string_view kProvenUserProperty = "godwit-user";  // See front/state/peer.h.
 
 class Uplink;
 
@@ -32,7 +33,8 @@ struct Context {
   Instant now;
   std::string client_id;  // The login has this id. Those of passing receivers begin with it.
   std::string certificate_name;
-  Credentials credentials = {};  // Each receiver logs in with them again.
+  Credentials credentials = {};                // Each receiver logs in with them again.
+  std::string proven_user = certificate_name;  // If it is empty, the claimed user name applies.
   Instant deadline = kNever;
   std::map<MqttId, Uplink*> uplinks = {};  // These are open.
   std::uint32_t last_uplink = 0;

@@ -14,9 +14,8 @@ namespace {
 std::string durable_id_of(const Context& context, std::string_view link_name,
                           std::string_view address) {
   const char* container = pn_connection_remote_container(context.engine.connection());
-  const std::string user = context.certificate_name.empty()
-                               ? context.credentials.user_name.value_or("")
-                               : context.certificate_name;
+  const std::string user = context.proven_user.empty() ? context.credentials.user_name.value_or("")
+                                                       : context.proven_user;
   std::string id = std::string(kClientPrefix) + percent_encoded(user) + "/" +
                    percent_encoded(container == nullptr ? "" : container) + "/" +
                    percent_encoded(link_name);

@@ -138,6 +138,12 @@ void Uplink::close(bool ends_session) {
 
 void Uplink::connected(const client::Connected& event) {
   has_new_session_ = !event.session_present;
+  mqtt::Property one;
+  for (auto walk = event.properties.walk(); walk.next(one);) {
+    if (one.id == mqtt::PropertyId::kUserProperty && one.text == kProvenUserProperty) {
+      context_.proven_user = one.value;
+    }
+  }
 }
 
 void Uplink::refused(const client::Refusal& refusal) {
@@ -171,6 +177,8 @@ void Uplink::disconnected(const client::Ending& ending) {
     failure_ = {Reason::kUnavailable, "the connection to the broker has ended"};
   } else if (ending.reason == mqtt::ReasonCode::kSessionTakenOver) {
     failure_ = {Reason::kStolen, "the link was attached on another connection"};
+  } else if (ending.reason == mqtt::ReasonCode::kMaximumConnectTime) {
+    failure_ = {Reason::kNotAuthorized, "the login has expired"};
   } else {
     failure_ = {
         Reason::kEndedByBroker,

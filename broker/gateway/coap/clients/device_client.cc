@@ -23,10 +23,11 @@ Login::Login(const std::shared_ptr<Context>& context, const Ticket& ticket,
     : context_(context),
       ticket_(ticket),
       facts_(context->network->facts_of(ticket.device->peer())) {
-  if (!facts_.proven_name.empty() || !client_name.empty()) {
-    device_id_ =
-        fmt::format("{}{}{}{}", front::kCoapClientPrefix, percent_encoded(facts_.proven_name),
-                    client_name.empty() ? "" : "/", percent_encoded(client_name));
+  const std::string& user =
+      ticket.login != nullptr ? ticket.login->proven_user : facts_.proven_name;
+  if (!user.empty() || !client_name.empty()) {
+    device_id_ = fmt::format("{}{}{}{}", front::kCoapClientPrefix, percent_encoded(user),
+                             client_name.empty() ? "" : "/", percent_encoded(client_name));
   }
 }
 
@@ -51,7 +52,12 @@ gateway::LocalClient* Login::log_in(client::ClientSettings settings, bool is_qui
                                .credentials = {},
                                .purpose = {},
                                .id_prefix = front::kCoapClientPrefix,
-                               .is_quiet = is_quiet};
+                               .is_quiet = is_quiet,
+                               .certificate_chain = facts_.certificate_chain};
+  if (const KeptLogin* kept = ticket_.login.get()) {
+    settings.user_name = kept->user_name.empty() ? std::nullopt : std::optional(kept->user_name);
+    settings.password = kept->password;
+  }
   const auto made = context_->clients.log_in(caller, std::move(settings), make_client);
   if (!made) {
     ticket_.refuse(problem_of(made.error()));

@@ -9,7 +9,7 @@ namespace godwit::coap {
 
 void Publisher::serve(const std::shared_ptr<Context>& context, Ticket ticket,
                       const Request& request, mqtt::Qos qos) {
-  const std::uint64_t key = ticket.device->publisher_key(request.client_name);
+  const std::uint64_t key = ticket.device->publisher_key(request.client_name, ticket.login.get());
   const auto known = context->publishers.find(key);
   Publisher* publisher = known == context->publishers.end() ? nullptr : known->second;
   if (publisher == nullptr || !publisher->is_open()) {

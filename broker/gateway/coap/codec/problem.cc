@@ -9,10 +9,13 @@ Problem problem_of(mqtt::ReasonCode reason) {
   switch (reason) {
     case kBadUserNameOrPassword:
       return {Problem::kUnauthenticated};
+    case kMaximumConnectTime:
+      return {Problem::kUnauthenticated, "The login has expired."};
     case kNotAuthorized:
       return {Problem::kForbidden};
     case kBanned:
-      return {Problem::kForbidden, "The client, the user or the address is banned."};
+      return {Problem::kForbidden,
+              "The client, the user, the certificate or the address is banned."};
     case kClientIdentifierNotValid:
       return {Problem::kBadRequest, "User, client and topic are too long for a client id."};
     case kSessionTakenOver:

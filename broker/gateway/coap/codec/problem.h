@@ -48,7 +48,7 @@ struct ProblemRow {
 
 inline constexpr auto kProblems = std::to_array<ProblemRow>({
     {"bad_request", 400, "The request is not valid."},
-    {"unauthenticated", 401, "Log in with a pre-shared key or a certificate."},
+    {"unauthenticated", 401, "Log in with a pre-shared key, a certificate or POST /login."},
     {"unproven_address", 401, ""},
     {"bad_option", 402, "A critical option is not supported."},
     {"forbidden", 403, "The access rules forbid this."},

@@ -6,6 +6,8 @@
 #include <charconv>
 #include <utility>
 
+#include "broker/mqtt/text/utf8.h"
+
 namespace godwit::coap {
 namespace {
 
@@ -13,6 +15,7 @@ using Flaw = std::optional<Problem>;
 
 constexpr std::string_view kCollectionPath = "/ps";
 constexpr std::string_view kTopicsPath = "/ps/";
+constexpr std::string_view kLoginPath = "/login";
 constexpr std::string_view kDiscoveryPath = "/.well-known/core";
 
 Problem bad_request(std::string text) { return {Problem::kBadRequest, std::move(text)}; }
@@ -63,6 +66,9 @@ class RequestReader {
   Flaw read() {
     if (Flaw flaw = read_options()) {
       return flaw;
+    }
+    if (path_ == kLoginPath) {
+      return read_login();
     }
     if (Flaw flaw = is_discovery() ? read_discovery() : read_topic()) {
       return flaw;
@@ -147,7 +153,14 @@ class RequestReader {
   Flaw read_parameter(std::string_view text) {
     const std::string_view name = text.substr(0, text.find('='));
     const std::string_view value = text.substr(std::min(name.size() + 1, text.size()));
-    if (name == "client") {
+    if (path_ == kLoginPath) {
+      request_.user_name = value;
+      if (name != "user" || mqtt::find_invalid_utf8(value)) {
+        return bad_request("The only parameter of a login is user=NAME, in UTF-8.");
+      }
+    } else if (name == "login") {
+      request_.login_handle = value;
+    } else if (name == "client") {
       request_.client_name = value;
       if (value.empty() || value.size() > kClientNameBytesMax) {
         return bad_request(fmt::format("`client` must have 1 to {} bytes.", kClientNameBytesMax));
@@ -166,9 +179,22 @@ class RequestReader {
     } else if (text == "keep=true" || text == "keep=false") {
       request_.keeps_session = value == "true";
     } else {
-      return bad_request("The parameters are client=NAME, sessionExpiry=SECONDS and keep=true.");
+      return bad_request(
+          "The parameters are client=NAME, login=HANDLE, sessionExpiry=SECONDS and keep=true.");
     }
     return {};
+  }
+
+  Flaw read_login() {
+    if (message_.head.code != Code::kPost) {
+      return Problem{Problem::kWrongMethod};
+    }
+    request_.kind = Request::kLogin;
+    const std::size_t bytes = request_.block1.value_or(Block()).offset() + message_.payload.size();
+    if (bytes == 0 || std::max(announced_bytes_, bytes) > kPasswordBytesMax) {
+      return bad_request("The payload must be a token or a password of at most 16 KiB.");
+    }
+    return check_payload();
   }
 
   Flaw read_discovery() {
@@ -245,7 +271,8 @@ class RequestReader {
     if (std::max(block.exponent, request_.block2.exponent) > Block::kExponentMax) {
       return bad_request("A block has at most 1024 bytes.");
     }
-    if (request_.kind != Request::kPublish && request_.kind != Request::kSet) {
+    if (request_.kind != Request::kPublish && request_.kind != Request::kSet &&
+        request_.kind != Request::kLogin) {
       request_.block1.reset();
       return {};
     }

@@ -15,10 +15,11 @@
 namespace godwit::coap {
 
 inline constexpr std::size_t kClientNameBytesMax = 64;
+inline constexpr std::size_t kPasswordBytesMax = std::size_t{16} << 10U;
 
 // The views point into the datagram.
 struct Request {
-  enum Kind : std::uint8_t { kPublish, kSet, kForget, kRead, kObserve, kCancel, kDiscover };
+  enum Kind : std::uint8_t { kPublish, kSet, kForget, kRead, kObserve, kCancel, kDiscover, kLogin };
 
   Kind kind = kRead;
   // For kDiscover this is the filter of the topics to list, or empty if none are asked for.
@@ -35,6 +36,8 @@ struct Request {
   std::uint8_t no_response = 0;
 
   std::string_view client_name;
+  std::string_view user_name;  // Only kLogin has one.
+  std::optional<std::string_view> login_handle;
   std::optional<std::uint32_t> session_expiry_seconds;
   bool keeps_session = false;
   bool lists_collection = false;  // The link to /ps passes the filter of kDiscover.
@@ -44,7 +47,7 @@ struct Request {
 };
 
 inline constexpr auto kRequestNames = std::to_array<std::string_view>(
-    {"publish", "set", "forget", "read", "observe", "cancel", "discover"});
+    {"publish", "set", "forget", "read", "observe", "cancel", "discover", "login"});
 
 // The message must be well formed, and have a code of class 0.
 [[nodiscard]] Result<Request, Problem> parse_request(const Message& message,

@@ -6,6 +6,7 @@
 #include <unordered_map>
 
 #include "broker/gateway/coap/codec/response.h"
+#include "broker/gateway/coap/common/kept_logins.h"
 #include "broker/gateway/coap/common/probe.h"
 #include "broker/gateway/coap/common/recent_requests.h"
 #include "broker/gateway/coap/common/settings.h"
@@ -26,6 +27,9 @@ struct Context {
   front::GatewayPort& front = clients.port();
   gateway::Budget budget = {front.settings(), probe.held_bytes, {}};
   RecentRequests recent{front.settings().memory_budget_bytes / Limits::kBudgetBytesPerRequest};
+  KeptLogins logins{settings.key,
+                    front.settings().memory_budget_bytes / Limits::kLoginBudgetDivisor,
+                    probe.logins_dropped};
   gateway::DatagramPort* network = nullptr;
   Deadlines deadlines = {};
   std::unordered_map<std::uint64_t, Publisher*> publishers = {};  // See Device::publisher_key.

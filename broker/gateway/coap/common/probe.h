@@ -28,6 +28,8 @@ struct Probe {
         forgotten(sheet.add(
             {MetricKind::kCounter, "godwit_coap_forgotten_early_total",
              "CoAP requests that were forgotten for lack of room while they could be repeated."})),
+        logins_dropped(sheet.add({MetricKind::kCounter, "godwit_coap_logins_dropped_total",
+                                  "CoAP logins, finished or not, that gave way to newer ones."})),
         malformed(sheet.add({MetricKind::kCounter, "godwit_coap_malformed_total",
                              "Datagrams that were no valid message for a CoAP server."})) {
     for (const std::string_view name : kRequestNames) {
@@ -49,6 +51,7 @@ struct Probe {
   Metric& unanswered;
   Metric& duplicates;
   Metric& forgotten;
+  Metric& logins_dropped;
   Metric& malformed;
   std::vector<Metric*> requests;  // The index is a Request::Kind.
   std::vector<Metric*> refused;   // The index is a Problem::Kind.

@@ -44,6 +44,11 @@ struct Limits {
   // One request is remembered for so many bytes of the memory budget.
   static constexpr std::size_t kBudgetBytesPerRequest = 2'048;
 
+  // Kept logins may take this fraction of the memory budget.
+  static constexpr std::size_t kLoginBudgetDivisor = 16;
+  // A node holds the first blocks of this many logins.
+  static constexpr std::size_t kUnfinishedLogins = 1'024;
+
   // Discovery ends at this many bytes of links, or of retained payloads that it has passed.
   static constexpr std::size_t kLinkBytes = std::size_t{16} << 10U;
   static constexpr std::size_t kListedPayloadBytes = std::size_t{16} << 20U;

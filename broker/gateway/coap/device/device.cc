@@ -11,7 +11,9 @@ constexpr int kTicksPerAckTimeout = 40;
 
 std::uint64_t login_of(const Context& context, const gateway::DatagramPeerFacts& facts) {
   const auto host = std::string_view(facts.address).substr(0, facts.address.rfind(':'));
-  return context.hash(as_bytes(facts.proven_name), context.hash(as_bytes(host), facts.listener));
+  const std::uint64_t place = context.hash(as_bytes(host), facts.listener);
+  return context.hash(as_bytes(facts.proven_name),
+                      context.hash(as_bytes(facts.certificate_chain), place));
 }
 
 }  // namespace
@@ -28,7 +30,10 @@ Device::Device(Context& context, const gateway::DatagramPeer& peer,
 
 Device::~Device() { cancel_deadline(); }
 
-std::uint64_t Device::publisher_key(std::string_view client_name) const {
+std::uint64_t Device::publisher_key(std::string_view client_name, const KeptLogin* kept) const {
+  if (kept != nullptr) {
+    return context_.hash(as_bytes(client_name), context_.hash(as_bytes(kept->handle), login_));
+  }
   if (!client_name.empty()) {
     return context_.hash(as_bytes(client_name), login_);
   }
@@ -65,10 +70,11 @@ void Device::remember(std::uint64_t request) {
   }
 }
 
-void Device::confirm(std::uint64_t request) {
-  remember(request);
+void Device::succeed(std::uint64_t request, ByteView payload) {
   if (const auto exchange = take(request)) {
-    reply(*exchange, exchange->success());
+    Response response = exchange->success();
+    response.payload = payload;
+    reply(*exchange, response);
   }
 }
 

@@ -36,8 +36,9 @@ class Device {
   Device& operator=(const Device&) = delete;
 
   [[nodiscard]] const gateway::DatagramPeer& peer() const { return peer_; }
-  // Endpoints with the same key share a publisher. They have the same client id, host and listener.
-  [[nodiscard]] std::uint64_t publisher_key(std::string_view client_name) const;
+  // Endpoints with the same key share a publisher. They have the same id, login, host and listener.
+  [[nodiscard]] std::uint64_t publisher_key(std::string_view client_name,
+                                            const KeptLogin* kept) const;
   [[nodiscard]] AddressProof& proof() { return proof_; }
 
   // Only a device that has logged in keeps its place between requests.
@@ -47,8 +48,8 @@ class Device {
   [[nodiscard]] bool has_room() const { return open_.size() + outbox_.size() < Limits::kRequests; }
   void open(const Exchange& exchange);
   [[nodiscard]] const Exchange* find(std::uint64_t request) const;
-  // Confirms a publish, a block or a deregistration.
-  void confirm(std::uint64_t request);
+  // Answers a publish, a block, a deregistration or a login, without remembering the request.
+  void succeed(std::uint64_t request, ByteView payload = {});
   void refuse(std::uint64_t request, const Problem& problem);
   // Ends a request that a newer one has replaced, without a response.
   void dismiss(std::uint64_t request);
@@ -97,7 +98,7 @@ class Device {
 
   Context& context_;
   const gateway::DatagramPeer peer_;
-  const std::uint64_t login_;  // This is a hash of user, host and listener.
+  const std::uint64_t login_;  // This is a hash of user, certificate, host and listener.
   AddressProof proof_;
   Instant heard_;
   Deadlines::iterator deadline_;
@@ -115,9 +116,13 @@ class Device {
 struct Ticket {
   std::shared_ptr<Device> device;
   std::uint64_t request = 0;
+  std::shared_ptr<const KeptLogin> login = {};  // It is null if the request has named none.
 
   [[nodiscard]] bool is_open() const { return device->find(request) != nullptr; }
-  void confirm() const { device->confirm(request); }
+  void confirm() const {
+    device->remember(request);
+    device->succeed(request);
+  }
   void refuse(const Problem& problem) const { device->refuse(request, problem); }
 };
 

@@ -18,12 +18,13 @@ namespace {
 
 gateway::Caller caller_of(const Connection& connection, std::string_view authorization) {
   const front::Connection& socket = connection.socket();
-  return {connection.listener(),
-          socket.address,
-          socket.answered_early,
-          socket.certificate_name == nullptr ? std::string_view() : *socket.certificate_name,
-          authorization,
-          {}};
+  return {.listener = connection.listener(),
+          .address = socket.address,
+          .answered_early = socket.answered_early,
+          .certificate_name = socket.certificate_name(),
+          .credentials = authorization,
+          .purpose = {},
+          .certificate_chain = socket.certificate_chain()};
 }
 
 std::string user_of(const client::ClientSettings& settings, const gateway::Caller& caller) {
@@ -31,7 +32,8 @@ std::string user_of(const client::ClientSettings& settings, const gateway::Calle
                                          : std::string(caller.certificate_name);
 }
 
-// Each user has sessions of its own. The front refuses a name that the login does not prove.
+// Each user has sessions of its own. The front refuses a name that a password does not prove,
+// and replaces it by the user that an authenticator names.
 void name_session(client::ClientSettings& settings, const gateway::Caller& caller,
                   std::string_view name) {
   settings.client_id = fmt::format("{}{}/{}", front::kHttpClientPrefix,
@@ -127,8 +129,8 @@ Result<Responder*, Problem> new_client(const Call& call, const gateway::Caller& 
 
 }  // namespace
 
-ThreadIndex home_of(Connection& connection, std::string_view authorization,
-                    const Context& context) {
+ThreadIndex home_of(Connection& connection, std::string_view authorization, const Context& context,
+                    bool has_authenticators) {
   const front::FrontSettings& here = context.port.settings();
   const Call& call = connection.request().call;
   const bool names_queue = call.kind == Call::kFetch || call.kind == Call::kDeleteQueue;
@@ -146,9 +148,13 @@ ThreadIndex home_of(Connection& connection, std::string_view authorization,
     return here.self;
   }
   const gateway::Caller caller = caller_of(connection, authorization);
-  // The home of a session depends only on what its client id is made of.
-  return context.clients.home_of(user_of(*login, caller),
-                                 names_queue ? std::string_view(call.name) : caller.host());
+  const std::string user = user_of(*login, caller);
+  if (!names_queue) {
+    return context.clients.home_of(user.empty() ? authorization : user, caller.host());
+  }
+  // The home of a session depends only on what its client id is made of. With authenticators, the
+  // user is not known before the login.
+  return context.clients.home_of(has_authenticators ? std::string_view() : user, call.name);
 }
 
 Result<Responder*, Problem> client_for(Connection& connection, std::string_view authorization,

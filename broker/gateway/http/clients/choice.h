@@ -15,7 +15,7 @@ namespace godwit::door {
 
 // Returns the present thread for a request that any thread can serve.
 [[nodiscard]] ThreadIndex home_of(Connection& connection, std::string_view authorization,
-                                  const Context& context);
+                                  const Context& context, bool has_authenticators);
 
 [[nodiscard]] Result<Responder*, Problem> client_for(Connection& connection,
                                                      std::string_view authorization,

@@ -12,6 +12,7 @@
 #include "base/check.h"
 #include "broker/net/layers/tls/openssl_pointers.h"
 #include "broker/net/layers/tls/tls_anchor.h"
+#include "broker/net/layers/tls/tls_identity.h"
 #include "broker/net/layers/tls/tls_pem.h"
 #include "broker/net/layers/tls/tls_psk.h"
 
@@ -128,20 +129,24 @@ void trust(SSL_CTX* context, const TlsText& ca, bool for_clients, Problems& prob
   }
 }
 
-void use_crl(SSL_CTX* context, const TlsText& text, Problems& problems) {
+// Returns the ids of the revoked certificates.
+std::vector<std::string> use_crl(SSL_CTX* context, const TlsText& text, Problems& problems) {
   auto lists = parse_crls(text);
   if (!lists) {
     note(problems, lists.error());
-    return;
+    return {};
   }
+  std::vector<std::string> ids;
   X509_STORE* store = SSL_CTX_get_cert_store(context);
   for (const OpensslPointer<X509_CRL>& list : *lists) {
+    add_revoked_ids(list.get(), ids);
     if (X509_STORE_add_crl(store, list.get()) != 1) {
       note(problems, Error{text.name + ": a list cannot be used: " + take_openssl_error()});
     }
   }
   // The whole chain is checked: a revoked CA is no better than a revoked client.
   X509_STORE_set_flags(store, X509_V_FLAG_CRL_CHECK | X509_V_FLAG_CRL_CHECK_ALL);
+  return ids;
 }
 
 int verify_mode(ClientCertificates wanted) {
@@ -196,7 +201,7 @@ void set_tickets(SSL_CTX* context, const TlsServerSettings& settings) {
   SSL_CTX_set_num_tickets(context, kTicketsPerConnection);
   TlsTicketKey key = *settings.ticket_key;
   CHECK(SSL_CTX_set_tlsext_ticket_keys(context, key.data(), static_cast<long>(key.size())) == 1);
-  CHECK(SSL_CTX_set_session_ticket_cb(context, nullptr, &judge_ticket, nullptr) == 1);
+  CHECK(SSL_CTX_set_session_ticket_cb(context, &keep_chain_in_ticket, &judge_ticket, nullptr) == 1);
 }
 
 bool is_ip_address(const std::string& host) {
@@ -256,7 +261,8 @@ void TlsContext::set_up_server(const TlsServerSettings& settings, Problems& prob
   if (settings.client_certificates != ClientCertificates::kOff) {
     trust(context, settings.client_ca, true, problems);
     if (settings.crl) {
-      use_crl(context, *settings.crl, problems);
+      revoked_ = std::make_shared<const access::RevokedCertificates>(
+          use_crl(context, *settings.crl, problems));
     }
   }
   SSL_CTX_set_verify(context, verify_mode(settings.client_certificates), &verify_with_issuing_cas);

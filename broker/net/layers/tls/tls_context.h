@@ -15,6 +15,7 @@
 
 #include "base/result.h"
 #include "base/time.h"
+#include "broker/access/bans.h"
 #include "broker/net/layers/tls/tls_settings.h"
 
 // These types are OpenSSL's, whose headers are included only in .cc files.
@@ -38,6 +39,10 @@ class TlsContext {
   [[nodiscard]] ssl_st* new_connection() const;
   // Returns the pre-shared key, which is empty for an unknown identity.
   [[nodiscard]] ByteView key_of(std::string_view psk_identity) const;
+  // Returns null if the listener has no revocation list.
+  [[nodiscard]] const std::shared_ptr<const access::RevokedCertificates>& revoked() const {
+    return revoked_;
+  }
   [[nodiscard]] bool is_client() const { return is_client_; }
   [[nodiscard]] CertificateIdentity identity() const { return identity_; }
   // Returns when the first of the context's own certificates expires, in seconds since 1970.
@@ -61,6 +66,7 @@ class TlsContext {
                              unsigned offered_size, void* self);
 
   std::shared_ptr<const PreSharedKeys> keys_;
+  std::shared_ptr<const access::RevokedCertificates> revoked_;
   ContextPointer context_;
   std::vector<ContextPointer> by_name_;  // One certificate each; searched in order.
   std::string application_protocol_;

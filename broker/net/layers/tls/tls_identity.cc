@@ -1,10 +1,13 @@
 #include "broker/net/layers/tls/tls_identity.h"
 
+#include <fmt/format.h>
 #include <openssl/err.h>
 #include <openssl/x509v3.h>
 
 #include <string_view>
 
+#include "base/encoding/hex.h"
+#include "broker/access/bans.h"
 #include "broker/mqtt/text/utf8.h"
 #include "broker/net/layers/tls/openssl_pointers.h"
 #include "broker/net/layers/tls/tls_psk.h"
@@ -53,6 +56,18 @@ std::string alternative_name(const X509* certificate, int kind) {
   return {};
 }
 
+unsigned long issuer_hash(const X509_NAME* issuer) {
+  return X509_NAME_hash_ex(issuer, nullptr, nullptr, nullptr);
+}
+
+std::string certificate_id(unsigned long issuer, const ASN1_INTEGER* serial) {
+  const ByteView number(reinterpret_cast<const std::byte*>(ASN1_STRING_get0_data(serial)),
+                        static_cast<std::size_t>(ASN1_STRING_length(serial)));
+  const char* sign = ASN1_STRING_type(serial) == V_ASN1_NEG_INTEGER ? "-" : "";
+  return access::parse_certificate_id(fmt::format("{:08x}:{}0{}", issuer, sign, to_hex(number)))
+      .value();
+}
+
 }  // namespace
 
 std::string certificate_name(const X509* certificate, CertificateIdentity kind) {
@@ -77,6 +92,46 @@ std::string proven_name(const SSL* connection, CertificateIdentity kind) {
     return std::string(psk_identity(connection));
   }
   return SSL_get_verify_result(connection) == X509_V_OK ? certificate_name(shown, kind) : "";
+}
+
+std::string proven_chain(const SSL* connection) {
+  std::string chain;
+  if (SSL_is_server(connection) != 1 || SSL_get0_peer_certificate(connection) == nullptr) {
+    return chain;
+  }
+  void* kept = nullptr;
+  std::size_t size = 0;
+  SSL_SESSION_get0_ticket_appdata(SSL_get_session(connection), &kept, &size);
+  if (size > 0) {
+    return {static_cast<const char*>(kept), size};
+  }
+  const STACK_OF(X509)* verified = SSL_get0_verified_chain(connection);
+  for (int i = 0; i < sk_X509_num(verified); ++i) {
+    const X509* one = sk_X509_value(verified, i);
+    chain.append(i == 0 ? "" : " ")
+        .append(
+            certificate_id(issuer_hash(X509_get_issuer_name(one)), X509_get0_serialNumber(one)));
+  }
+  return chain;
+}
+
+int keep_chain_in_ticket(SSL* connection, void* /*unused*/) {
+  const std::string chain = proven_chain(connection);
+  return SSL_SESSION_set1_ticket_appdata(SSL_get_session(connection), chain.data(), chain.size());
+}
+
+void add_revoked_ids(X509_CRL* list, std::vector<std::string>& ids) {
+  const unsigned long issuer = issuer_hash(X509_CRL_get_issuer(list));
+  const STACK_OF(X509_REVOKED)* entries = X509_CRL_get_REVOKED(list);
+  for (int i = 0; i < sk_X509_REVOKED_num(entries); ++i) {
+    const X509_REVOKED* entry = sk_X509_REVOKED_value(entries, i);
+    auto* reason = static_cast<ASN1_ENUMERATED*>(
+        X509_REVOKED_get_ext_d2i(entry, NID_crl_reason, nullptr, nullptr));
+    if (reason == nullptr || ASN1_ENUMERATED_get(reason) != CRL_REASON_REMOVE_FROM_CRL) {
+      ids.push_back(certificate_id(issuer, X509_REVOKED_get0_serialNumber(entry)));
+    }
+    ASN1_ENUMERATED_free(reason);
+  }
 }
 
 bool lacks_name(const SSL* connection, CertificateIdentity kind) {

@@ -4,6 +4,7 @@
 #include <openssl/ssl.h>
 
 #include <string>
+#include <vector>
 
 #include "broker/net/layers/tls/tls_settings.h"
 
@@ -17,6 +18,12 @@ namespace godwit::net {
 
 // Returns the name that a finished handshake has proven by a key or a certificate. It may be empty.
 [[nodiscard]] std::string proven_name(const SSL* connection, CertificateIdentity kind);
+// Returns the verified chain of a client, as access/bans.h describes it. It may be empty.
+[[nodiscard]] std::string proven_chain(const SSL* connection);
+// OpenSSL calls this for each new ticket. By itself it keeps only the client's own certificate.
+int keep_chain_in_ticket(SSL* connection, void* unused);
+// Appends the ids of the certificates that the list revokes.
+void add_revoked_ids(X509_CRL* list, std::vector<std::string>& ids);
 // A client with a certificate gets the identity in it or is refused; it never gets another one.
 [[nodiscard]] bool lacks_name(const SSL* connection, CertificateIdentity kind);
 // Returns the reason why a call has failed, as a literal, and clears OpenSSL's error queue.

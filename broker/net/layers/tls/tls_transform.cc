@@ -184,6 +184,7 @@ void TlsTransform::finish(Bytes& output) {
 void TlsTransform::tell(PeerFacts& facts) const {
   if (ready_) {
     facts.certificate_name = proven_name(connection_.get(), identity_);
+    facts.certificate_chain = proven_chain(connection_.get());
   }
 }
 

@@ -11,6 +11,7 @@ const connection_card = (connection) => card('Connection', !connection ?
     'Address': connection.address,
     'User': connection.user,
     'Protocol': connection.protocol,
+    'Certificates': connection.certificates,
     'Connected for': duration(connection.connected_seconds),
     'Silent for': duration(connection.idle_seconds),
     'Keep Alive': connection.keep_alive_seconds ? `${connection.keep_alive_seconds} s` : 'none',
