@@ -1,3 +1,3 @@
 add_room_test(coap LABELS pure
-  SOURCES codec_test.cc observe_test.cc requests_test.cc
+  SOURCES codec_test.cc kept_logins_test.cc observe_test.cc requests_test.cc
   MAY_USE coap_testkit)
