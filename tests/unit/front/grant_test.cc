@@ -1,6 +1,8 @@
 // The grant of a login lives with the session, and decides wherever rights are judged.
 #include <gtest/gtest.h>
 
+#include "broker/front/connections/steering/directory.h"
+#include "broker/front/connections/steering/steering.h"
 #include "tests/unit/front/grant_fixture.h"
 
 namespace godwit {
@@ -100,6 +102,18 @@ TEST_P(Granted, subject_does_not_inherit_the_session_of_a_user_with_a_password) 
   users_.has_ann = false;
   EXPECT_EQ(got(connect("c", with_token("#"))), Topics{});
   EXPECT_EQ(metric("godwit_sessions_abandoned_total"), 1);
+}
+
+TEST_P(Granted, subject_is_expelled_by_a_ban_and_not_by_the_removal_of_a_namesake) {
+  begin();
+  const auto ann = std::make_shared<access::Bans>();
+  ann->add(access::BanKind::kUser, "ann", kNever);
+  answer_to(node(0).open(), "c", with_token("#"));
+  front::Turn turn{node(0).now()};
+  node(0).front(0).steering(turn).expel(*ann, "the user is removed");
+  EXPECT_NE(node(0).front(0).directory(turn).find("c"), nullptr);
+  node(0).front(0).steering(turn).set_bans(ann);
+  EXPECT_EQ(node(0).front(0).directory(turn).find("c"), nullptr);
 }
 
 TEST_P(Granted, will_is_judged_under_the_last_grant_of_its_own_connection) {

@@ -7,16 +7,16 @@
 namespace godwit::front {
 namespace {
 
-// Returns the proven user name, which is empty before the authentication has ended.
-std::string_view user_name_of(const Connection& connection) {
+// Returns null unless the client has logged in.
+const access::Principal* principal_of(const Connection& connection) {
   if (const SessionSlot* slot = connection.slot()) {
-    return slot->session.principal.user_name.view();
+    return &slot->session.principal;
   }
   if (const auto* waiting = std::get_if<AwaitShard>(&connection.state)) {
-    return waiting->connect->principal.user_name.view();
+    return &waiting->connect->principal;
   }
   const auto* asking = std::get_if<AwaitOpen>(&connection.state);
-  return asking != nullptr ? asking->connect->principal.user_name.view() : std::string_view();
+  return asking != nullptr ? &asking->connect->principal : nullptr;
 }
 
 }  // namespace
@@ -73,11 +73,13 @@ void Steering::set_bans(std::shared_ptr<const access::Bans> bans) {
 }
 
 void Steering::expel(const access::Bans& who, std::string_view explanation) {
+  // A ban holds for everybody. The removal of a user spares an authenticator's subject of that
+  // name.
+  const bool is_ban = &who == needs_.settings.bans.get();
   needs_.connections.for_each([&](Connection& connection) {
-    const bool has_logged_in =
-        connection.is<Open>() || connection.is<AwaitShard>() || connection.is<AwaitOpen>();
-    if (!has_logged_in || connection.is_connector ||
-        !who.find({client_id_of(connection), user_name_of(connection),
+    const access::Principal* principal = principal_of(connection);
+    if (principal == nullptr || (!is_ban && !principal->grant.empty()) || connection.is_connector ||
+        !who.find({client_id_of(connection), principal->user_name.view(),
                    session::host_in(connection.address), connection.certificate_chain()},
                   needs_.now)) {
       return;
