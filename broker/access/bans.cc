@@ -22,6 +22,11 @@ std::string_view first_in_chain(std::string_view chain, Test test) {
   return {};
 }
 
+std::string key_of_range(const AddressRange& address, unsigned bits) {
+  const AddressRange range = address.prefix(bits);
+  return std::string(range.is_v6 ? "6" : "4").append(range.bytes.begin(), range.bytes.end());
+}
+
 }  // namespace
 
 std::optional<std::string> parse_certificate_id(std::string_view text) {
@@ -57,34 +62,44 @@ std::string_view RevokedCertificates::find_in(std::string_view chain) const {
   });
 }
 
-void Bans::add(BanKind kind, std::string name, Instant until) {
-  if (kind == BanKind::kCertificate) {
-    certificates_.insert_or_assign(std::move(name), until);
-  } else if (kind != BanKind::kAddress) {
-    (kind == BanKind::kClient ? clients_ : users_).insert_or_assign(std::move(name), until);
+void Bans::add(BanKind kind, std::string_view name, Instant until) {
+  if (kind != BanKind::kAddress) {
+    names_by_kind_.at(static_cast<std::size_t>(kind)).set(name, packed_instant(until));
   } else if (const auto range = AddressRange::parse(name)) {
-    ranges_by_bits_[range->bits].insert_or_assign(range->prefix(range->bits), until);
+    ranges_by_bits_[range->bits].set(key_of_range(*range, range->bits), packed_instant(until));
+  }
+}
+
+void Bans::remove(BanKind kind, std::string_view name) {
+  if (kind != BanKind::kAddress) {
+    names_by_kind_.at(static_cast<std::size_t>(kind)).erase(name);
+  } else if (const auto range = AddressRange::parse(name)) {
+    ranges_by_bits_[range->bits].erase(key_of_range(*range, range->bits));
+    std::erase_if(ranges_by_bits_, [](const auto& some) { return some.second.empty(); });
   }
 }
 
 std::optional<BanKind> Bans::find(const Who& who, Instant now) const {
   const auto holds = [now](const auto& deadlines, const auto& key) {
     const auto found = deadlines.find(key);
-    return found != deadlines.end() && now < found->second;
+    return found && now < unpacked_instant(*found);
   };
-  if (holds(clients_, who.client_id)) {
+  const auto names = [&](BanKind kind, std::string_view name) {
+    return holds(names_by_kind_.at(static_cast<std::size_t>(kind)), name);
+  };
+  if (names(BanKind::kClient, who.client_id)) {
     return BanKind::kClient;
   }
-  if (holds(users_, who.user_name)) {
+  if (names(BanKind::kUser, who.user_name)) {
     return BanKind::kUser;
   }
-  const auto is_banned = [&](std::string_view id) { return holds(certificates_, id); };
+  const auto is_banned = [&](std::string_view id) { return names(BanKind::kCertificate, id); };
   if (!first_in_chain(who.certificate_chain, is_banned).empty()) {
     return BanKind::kCertificate;
   }
   const auto address = ranges_by_bits_.empty() ? std::nullopt : AddressRange::parse(who.host);
   const auto has_it = [&](const auto& some) {
-    return holds(some.second, address->prefix(some.first));
+    return holds(some.second, key_of_range(*address, some.first));
   };
   if (address && std::ranges::any_of(ranges_by_bits_, has_it)) {
     return BanKind::kAddress;

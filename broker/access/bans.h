@@ -4,7 +4,8 @@
 // A certificate is named by its id, ISSUER:SERIAL, where ISSUER is OpenSSL's hash of the issuer's
 // name. A chain is a text with such ids, separated by blanks, which begins with the client's own.
 //
-// The object is immutable once it is shared with other threads. The class is pure.
+// The object is immutable once it is shared with other threads. The class is pure, and its copies
+// share their entries.
 #pragma once
 
 #include <array>
@@ -15,6 +16,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/containers/packed_map.h"
 #include "base/time.h"
 #include "broker/access/address_range.h"
 
@@ -50,17 +52,17 @@ class Bans {
   };
 
   // Ignores an address that AddressRange cannot read.
-  void add(BanKind kind, std::string name, Instant until);
+  void add(BanKind kind, std::string_view name, Instant until);
+  void remove(BanKind kind, std::string_view name);
 
   // Returns the kind of the first ban that applies. An address takes one search for each length of
   // prefix that is in use.
   [[nodiscard]] std::optional<BanKind> find(const Who& who, Instant now) const;
 
  private:
-  std::map<std::string, Instant, std::less<>> clients_;
-  std::map<std::string, Instant, std::less<>> users_;
-  std::map<std::string, Instant, std::less<>> certificates_;
-  std::map<unsigned, std::map<AddressRange, Instant>> ranges_by_bits_;
+  // The values are deadlines.
+  std::array<PackedMap, kBanKindNames.size()> names_by_kind_;
+  std::map<unsigned, PackedMap> ranges_by_bits_;
 };
 
 }  // namespace godwit::access

@@ -7,10 +7,12 @@ add_room(admin
           api/masked_urls.cc api/connectors/connector_changes.cc api/connectors/connector_routes.cc
           api/connectors/letter.cc api/connectors/letter_queue.cc api/connectors/letter_routes.cc
           api/connectors/letter_sweep.cc api/connectors/requeues.cc api/connectors/survey.cc
-          api/routes/access_routes.cc api/routes/client_routes.cc api/routes/explanation.cc
+          api/access/access_routes.cc api/access/records.cc api/access/user_end.cc
+          api/access/user_import_routes.cc api/access/user_routes.cc
+          api/routes/client_routes.cc api/routes/explanation.cc
           api/routes/list_routes.cc api/routes/lookup.cc api/routes/message_routes.cc
           api/routes/node_routes.cc api/routes/publishing.cc api/routes/retained_routes.cc
-          api/routes/session_change.cc api/routes/trace_routes.cc api/routes/user_end.cc
+          api/routes/session_change.cc api/routes/trace_routes.cc
           metrics/metric_sums.cc metrics/metrics_text.cc metrics/process_metrics.cc
           metrics/sys_topics.cc metrics/thread_times.cc
   HEADERS cluster_page.h control.h handlers.h json.h operations.h readiness.h tokens.h workers.h
@@ -22,7 +24,7 @@ add_room(admin
           api/connectors/connector_changes.h api/connectors/letter.h api/connectors/letter_queue.h
           api/connectors/letter_sweep.h api/connectors/requeues.h api/connectors/survey.h
           api/routes/explanation.h api/routes/lookup.h api/routes/publishing.h
-          api/routes/session_change.h api/routes/user_end.h
+          api/routes/session_change.h api/access/records.h api/access/user_end.h
           metrics/metric_sums.h metrics/metrics_text.h metrics/process_metrics.h
           metrics/sys_topics.h metrics/thread_times.h
           page/page.h

@@ -45,7 +45,11 @@ void AuthenticationPool::stop() {
 void AuthenticationPool::replace(std::shared_ptr<const access::Authenticators> authenticators) {
   const std::lock_guard lock(mutex_);
   authenticators_.swap(authenticators);
-  cache_.keep_only([&](std::string_view user) { return authenticators_->passwords.knows(user); });
+}
+
+void AuthenticationPool::forget(std::string_view user_name) {
+  const std::lock_guard lock(mutex_);
+  cache_.forget(user_name);
 }
 
 std::shared_ptr<const access::Authenticators> AuthenticationPool::current() {
@@ -135,7 +139,8 @@ access::AuthenticationResult AuthenticationPool::check(
   } else {
     probe_.hashed();
   }
-  if (result.verdict == access::AuthenticationVerdict::kAccepted) {
+  if (result.verdict == access::AuthenticationVerdict::kAccepted &&
+      authenticators_->passwords.knows(*credentials.user_name)) {
     cache_.remember(*credentials.user_name, fingerprint);
   }
   return result;

@@ -1,4 +1,4 @@
-// Authenticates clients. Steps of enhanced authentication are quick and are answered at once.
+// Authenticates clients. Steps of enhanced authentication and drawn secrets are answered at once.
 // Passwords are checked on the pool's own threads, because a password hash is expensive on purpose:
 // it takes about 20 ms and 19 MiB. The number of threads bounds the memory, and the length of the
 // queue bounds the waiting time. When the queue is full, the answer is kBusy at once, and the
@@ -56,6 +56,8 @@ class AuthenticationPool final : public AuthenticationService {
 
   // Replaces the authenticators for requests made from now on.
   void replace(std::shared_ptr<const access::Authenticators> authenticators);
+  // Frees the entry that a removed user has in the cache.
+  void forget(std::string_view user_name);
 
   [[nodiscard]] std::optional<access::AuthenticationResult> request(
       front::Authenticate&& question, AuthenticationReply& later) override;

@@ -38,7 +38,7 @@ const access::ScramSha256& method() {
   static const access::ScramSha256 kMethod = [] {
     access::PasswordFile file;
     file.set("user", access::ScramVerifier::make("pencil", Bytes(16), 4'096, kSha256).text());
-    return access::ScramSha256(file, {kSha256, [](std::span<std::byte>) {}});
+    return access::ScramSha256({file, kSha256}, {kSha256, [](std::span<std::byte>) {}});
   }();
   return kMethod;
 }

@@ -21,16 +21,15 @@ Bytes to_bytes(std::string_view text) {
 
 // The method shares this state with its exchanges, so a reload of the users does not abort them.
 struct ScramSha256::Knowledge {
-  Knowledge(PasswordFile its_file, Ports its_ports)
-      : file(std::move(its_file)), stand_ins(file, its_ports.sha256), ports(std::move(its_ports)) {}
+  Knowledge(Users its_users, Ports its_ports)
+      : users(std::move(its_users)), ports(std::move(its_ports)) {}
 
   // Returns the user's verifier. A user who has none gets a stand-in with keys that no proof
   // matches.
   [[nodiscard]] ScramVerifier verifier(std::string_view user_name) const {
     // The stand-in is computed for every user, so that timing does not reveal which users exist.
-    ScramVerifier stand_in = stand_ins.verifier(user_name);
-    const std::string* hash = file.find(user_name);
-    auto stored = hash == nullptr ? std::nullopt : ScramVerifier::parse(*hash);
+    ScramVerifier stand_in = users.stand_in_verifier(user_name);
+    auto stored = ScramVerifier::parse(users.hash(user_name));
     return stored ? std::move(*stored) : std::move(stand_in);
   }
   [[nodiscard]] std::string make_nonce() const {
@@ -39,8 +38,7 @@ struct ScramSha256::Knowledge {
     return to_base64(bytes);
   }
 
-  const PasswordFile file;
-  const StandIns stand_ins;
+  const Users users;
   const Ports ports;
 };
 
@@ -124,8 +122,8 @@ class ScramSha256::Exchange final : public AuthenticationExchange {
   std::string auth_message_;     // Grows with the exchange.
 };
 
-ScramSha256::ScramSha256(PasswordFile file, Ports ports)
-    : knowledge_(std::make_shared<const Knowledge>(std::move(file), std::move(ports))) {}
+ScramSha256::ScramSha256(Users users, Ports ports)
+    : knowledge_(std::make_shared<const Knowledge>(std::move(users), std::move(ports))) {}
 
 std::unique_ptr<AuthenticationExchange> ScramSha256::begin() const {
   return std::make_unique<Exchange>(knowledge_);

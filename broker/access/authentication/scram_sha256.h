@@ -14,8 +14,7 @@
 #include <span>
 
 #include "broker/access/authentication/authentication_methods.h"
-#include "broker/access/passwords/password_file.h"
-#include "broker/access/passwords/stand_ins.h"
+#include "broker/access/authentication/users.h"
 
 namespace godwit::access {
 
@@ -27,7 +26,7 @@ class ScramSha256 final : public AuthenticationMethod {
     std::function<void(std::span<std::byte>)> fill_random;
   };
   // The objects in `ports` outlive the method and its exchanges. Exchanges may outlive the method.
-  ScramSha256(PasswordFile file, Ports ports);
+  ScramSha256(Users users, Ports ports);
 
   [[nodiscard]] std::string_view name() const override { return "SCRAM-SHA-256"; }
   [[nodiscard]] std::unique_ptr<AuthenticationExchange> begin() const override;

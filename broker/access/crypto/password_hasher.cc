@@ -5,6 +5,7 @@
 #include <array>
 #include <cstddef>
 
+#include "broker/access/crypto/drawn_hasher.h"
 #include "broker/access/crypto/imported_password.h"
 #include "broker/access/crypto/kernel_random.h"
 
@@ -48,6 +49,9 @@ bool Argon2PasswordHasher::verify(std::string_view encoded_hash, std::string_vie
   }
   if (access::is_bcrypt(encoded_hash)) {
     return fits_bcrypt(encoded_hash, password);
+  }
+  if (encoded_hash.starts_with(access::kDrawnPrefix)) {
+    return DrawnHasher().verify(encoded_hash, password);
   }
   // The library stops at a zero byte, so a zero inside the text would hide the rest.
   if (encoded_hash.find('\0') != std::string_view::npos) {

@@ -5,6 +5,7 @@
 #include <cstdint>
 
 #include "base/encoding/plain_text.h"
+#include "broker/access/passwords/drawn_secret.h"
 #include "broker/access/passwords/imported_hash.h"
 #include "broker/access/passwords/mosquitto_hash.h"
 #include "broker/access/passwords/password_file.h"
@@ -67,7 +68,9 @@ bool is_argon2id(std::string_view hash) {
 
 }  // namespace
 
-bool is_own_hash(std::string_view hash) { return is_argon2id(hash) || ScramVerifier::parse(hash); }
+bool is_own_hash(std::string_view hash) {
+  return is_argon2id(hash) || is_drawn_hash(hash) || ScramVerifier::parse(hash);
+}
 
 bool is_known_hash(std::string_view hash) {
   return is_own_hash(hash) || is_bcrypt(hash) || ImportedHash::parse(hash) ||

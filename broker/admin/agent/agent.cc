@@ -208,10 +208,11 @@ Outcome<NodeFacts> Agent::reply_to(const StatusQuestion& /*question*/) {
 Outcome<RecordReply> Agent::reply_to(const RecordQuestion& question) {
   const auto is_in_force = [&] {
     const std::shared_ptr<const AccessState> access = host_.access();
-    const StoredAccess::Entry* entry = access->stored.find(question.key);
-    return (entry != nullptr ? StoredAccess::value_of(entry->record) : "") == question.value;
+    const auto entry = access->stored.find(question.key);
+    return (entry ? StoredAccess::value_of(entry->record) : "") == question.value;
   };
-  for (const Instant until = host_.now() + kRecordTime; !is_in_force();) {
+  for (const Instant until = host_.now() + kRecordTime;
+       !(question.key.empty() ? visits_.catch_up(until) : is_in_force());) {
     if (!visits_.pause(until)) {
       return problem(kUnavailable,
                      "The node is behind, and applies the change when it catches up.");

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/encoding/siphash.h"
+#include "broker/access/passwords/drawn_secret.h"
 #include "broker/admin/agent/stored_access.h"
 #include "broker/admin/control.h"
 #include "broker/admin/operations.h"
@@ -91,6 +92,9 @@ class Host {
   [[nodiscard]] virtual connector::Control* connectors() const = 0;  // It may be null.
   // This one blocks for some 20 ms.
   [[nodiscard]] virtual Result<std::string> hash(std::string_view password, bool for_scram) = 0;
+  [[nodiscard]] virtual access::DrawnSecret draw_secret() = 0;
+  // Returns whether the feature level is 3, so that no node can run a released version.
+  [[nodiscard]] virtual bool has_scale_level() const = 0;
 
   // Returns all members, sorted by name. This node is always among them.
   [[nodiscard]] virtual std::vector<Member> members() const = 0;

@@ -371,8 +371,8 @@ GODWIT_FIELDS(RecordReply, knows_ranges, knows_certificates, ignores_user_names,
 // The reply comes when the node has applied this record.
 struct RecordQuestion {
   using Reply = RecordReply;
-  std::string key;
-  std::string value;      // It is empty for a record that is removed.
+  std::string key;    // From feature level 3 on, the empty key stands for all committed records.
+  std::string value;  // It is empty for a record that is removed.
   std::string user = {};  // The reply says whether the node lacks this user.
 };
 GODWIT_FIELDS(RecordQuestion, key, value, user);

@@ -2,12 +2,12 @@
 // (front::kOwnTenant). StoredAccess is one node's copy of them.
 //
 // A record's key is its kind and its name in hexadecimal digits, which is a valid topic and sorts
-// as the name does. Its value is an AccessRecord as JSON. The class is a pure value.
+// as the name does. Its value is an AccessRecord as JSON. The class is a pure value that is copied
+// in constant time.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -17,6 +17,7 @@
 #include "base/time.h"
 #include "broker/access/bans.h"
 #include "broker/access/passwords/password_file.h"
+#include "broker/access/passwords/stored_users.h"
 #include "broker/access/rules/policy.h"
 #include "broker/connector/control.h"
 
@@ -40,36 +41,32 @@ struct AccessRecord {
 
 class StoredAccess {
  public:
-  // Every change costs each node time in proportion to the number of records.
-  static constexpr std::size_t kRecordsMax = 10'000;
-
   struct Entry {
     AccessRecord record;
     Instant deadline;
   };
-  using Entries = std::map<std::string, Entry, std::less<>>;
-  struct Range {
-    Entries::const_iterator first;
-    Entries::const_iterator past;
-    [[nodiscard]] auto begin() const { return first; }
-    [[nodiscard]] auto end() const { return past; }
-    [[nodiscard]] bool empty() const { return first == past; }
-  };
 
   [[nodiscard]] static std::string key_of(std::string_view kind, std::string_view name);
   [[nodiscard]] static std::string value_of(const AccessRecord& record);
+  [[nodiscard]] static std::string name_in(std::string_view key);
 
   // An empty or unreadable value removes the record.
-  void set(std::string_view key, std::string_view value, Instant now, std::uint64_t now_since_1970);
+  enum class Change : std::uint8_t { kNone, kSet, kRemoved };
+  Change set(std::string_view key, std::string_view value, Instant now,
+             std::uint64_t now_since_1970);
   void remove_expired(Instant now);
 
-  [[nodiscard]] const Entry* find(std::string_view key) const;
-  // Returns the records of a kind whose names follow `after`, in order.
-  [[nodiscard]] Range all(std::string_view kind, std::string_view after = {}) const;
-  [[nodiscard]] std::size_t size() const { return entries_.size(); }
+  [[nodiscard]] std::optional<Entry> find(std::string_view key) const;
+  // Returns the first records of a kind whose names follow `after`. Users are listed by `users`.
+  [[nodiscard]] std::vector<Entry> all(std::string_view kind, std::string_view after = {},
+                                       std::size_t count_max = SIZE_MAX) const;
+  [[nodiscard]] std::size_t count(std::string_view kind) const;
+  [[nodiscard]] std::size_t size() const {
+    return users_.size() + ban_records_.size() + rule_records_.size() + other_records_.size();
+  }
+  [[nodiscard]] const access::StoredUsers& users() const { return users_; }
 
-  // These functions return what is in force: the records first, and then the files.
-  [[nodiscard]] access::PasswordFile users_over(access::PasswordFile file) const;
+  // Returns the rules in force: the records first, and then the file.
   [[nodiscard]] std::shared_ptr<const access::Policy> rules_before(
       std::shared_ptr<const access::Policy> file) const;
   // Returns null if there are no bans.
@@ -78,7 +75,17 @@ class StoredAccess {
   [[nodiscard]] std::vector<connector::Record> connectors() const;
 
  private:
-  Entries entries_;
+  // The argument is a kind or a key.
+  [[nodiscard]] static PackedMap StoredAccess::*map_of(std::string_view key);
+  void erase(std::string_view key);
+
+  access::StoredUsers users_;
+  access::Bans bans_;
+  // These have the deadline and the value of each key.
+  PackedMap ban_records_;
+  PackedMap rule_records_;
+  PackedMap other_records_;
+  PackedMap deadlines_;  // Each key is a deadline and the key of its record.
 };
 
 // The users, rules and bans that are in force on a node.
@@ -90,7 +97,9 @@ struct AccessState {
   std::shared_ptr<const access::Bans> bans;  // It may be null.
   bool ignores_user_names = false;           // Only a certificate makes a client a user.
 
-  [[nodiscard]] bool has_user(const std::string& name) const;
+  // Returns an empty text for a user who is unknown or removed.
+  [[nodiscard]] std::string hash_of(std::string_view user) const;
+  [[nodiscard]] bool has_user(std::string_view name) const { return !hash_of(name).empty(); }
 };
 
 }  // namespace godwit::admin

@@ -66,13 +66,15 @@ struct Route {
 
 [[nodiscard]] std::span<const Route> routes();
 
-// Each of these is in the file of its name in routes/ or connectors/.
+// Each of these is in the file of its name in routes/, access/ or connectors/.
 [[nodiscard]] std::vector<Route> client_routes();
 [[nodiscard]] std::vector<Route> list_routes();
 [[nodiscard]] std::vector<Route> retained_routes();
 [[nodiscard]] std::vector<Route> message_routes();
 [[nodiscard]] std::vector<Route> trace_routes();
 [[nodiscard]] std::vector<Route> access_routes();
+[[nodiscard]] std::vector<Route> user_routes();
+[[nodiscard]] std::vector<Route> user_import_routes();
 [[nodiscard]] std::vector<Route> node_routes();
 [[nodiscard]] std::vector<Route> connector_routes();
 [[nodiscard]] std::vector<Route> letter_routes();

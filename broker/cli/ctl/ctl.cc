@@ -16,6 +16,7 @@
 #include "broker/cli/common/table_text.h"
 #include "broker/cli/ctl/connector_options.h"
 #include "broker/cli/ctl/live_views.h"
+#include "broker/cli/ctl/user_import.h"
 #include "broker/config/print/report.h"
 #include "broker/http/parts.h"
 #include "broker/mqtt/text/utf8.h"
@@ -236,6 +237,18 @@ std::string answer_for_people(const admin::Route& route, admin::Json answer) {
   return text;
 }
 
+void print_drawn_token(const RunningNode& node, const CtlCommand& command, Console& console) {
+  const auto route = std::ranges::find(admin::routes(), "users/{name}/token", &admin::Route::path);
+  const auto answer = send_route(node, *route, command.arguments);
+  if (!answer) {
+    return console.fail_with(answer.error());
+  }
+  console.note_missing(*answer);
+  console.print(
+      (command.json ? admin::text_of(*answer) : printable(answer->at("token").get<std::string>())) +
+      '\n');
+}
+
 void run_route(const RunningNode& node, const CtlCommand& command, Console& console) {
   const admin::Route& route = *command.route;
   Arguments arguments = command.arguments;
@@ -281,6 +294,10 @@ int run_command(const CtlCommand& command) {
   try {
     if (command.route == nullptr) {
       show_top(*node, command.frames, console);
+    } else if (command.draws_token) {
+      print_drawn_token(*node, command, console);
+    } else if (command.route->command == "users import") {
+      import_users(*node, command, console);
     } else {
       run_route(*node, command, console);
     }

@@ -22,6 +22,9 @@ struct CtlCommand {
   std::uint32_t frames = 0;               // `top` ends after so many; 0 means never.
   std::vector<std::string> options = {};  // See connector_options.h.
   std::string options_file = {};
+  bool draws_token = false;     // The node draws the password of `users set`.
+  std::string users_file = {};  // See user_import.h.
+  std::string secrets_file = {};
 };
 
 // Returns the exit code.

@@ -118,8 +118,9 @@ class CtlSubcommand final : public Subcommand {
     const bool has_pages =
         std::ranges::count(route.parameters, "cursor", &admin::Parameter::name) > 0;
     for (const admin::Parameter& parameter : route.parameters) {
-      if (parameter.name == "payload_base64") {
-        continue;  // The command has --encoding for that.
+      if (parameter.name == "payload_base64" || parameter.name == "users" ||
+          parameter.name == "more") {
+        continue;  // The command has --encoding for the first, and makes the others from a file.
       }
       if (parameter.is_private) {
         leaf.add_flag("--stdin", command_.from_standard_input,
@@ -141,6 +142,22 @@ class CtlSubcommand final : public Subcommand {
         leaves_.back().options.emplace_back(parameter.name,
                                             add_parameter(leaf, parameter, has_pages));
       }
+    }
+    add_user_flags(leaf, route.command);
+  }
+
+  void add_user_flags(CLI::App& leaf, std::string_view command) {
+    if (command == "users set") {
+      leaf.add_flag(
+              "--token", command_.draws_token,
+              "Set a random password, and print it as a token for the HTTP door; --json has both")
+          ->excludes("--stdin", "--scram");
+    } else if (command == "users import") {
+      leaf.add_option("FILE", command_.users_file, "Each line is NAME:HASH, or only a name")
+          ->required();
+      leaf.add_option("--secrets", command_.secrets_file,
+                      "Draw secrets for the names without a hash, and keep them in this file")
+          ->type_name("FILE");
     }
   }
 

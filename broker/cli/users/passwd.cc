@@ -2,14 +2,11 @@
 
 #include <fmt/format.h>
 
-#include <array>
 #include <cstdio>
 
-#include "base/encoding/base64.h"
-#include "base/encoding/hex.h"
 #include "base/os/exit_code.h"
 #include "base/os/user_file.h"
-#include "broker/access/crypto/kernel_random.h"
+#include "broker/access/crypto/drawn_hasher.h"
 #include "broker/access/crypto/password_hasher.h"
 #include "broker/access/crypto/scram_hasher.h"
 #include "broker/access/passwords/password_edit.h"
@@ -45,6 +42,9 @@ Result<void, Problems> write_password_file(const std::string& file, std::string_
 }
 
 Result<void, Problems> set_password(const PasswdCommand& command, std::string_view password) {
+  if (command.token && !command.scram) {
+    return set_user(command.file, command.user_name, password, crypto::DrawnHasher());
+  }
   const crypto::Argon2PasswordHasher argon2;
   const crypto::ScramHasher scram(command.iterations);
   return set_user(command.file, command.user_name, password,
@@ -52,13 +52,11 @@ Result<void, Problems> set_password(const PasswdCommand& command, std::string_vi
 }
 
 int set_and_print_token(const PasswdCommand& command) {
-  std::array<std::byte, 32> secret{};
-  crypto::fill_random(secret);
-  const std::string password = to_hex(secret);
+  const std::string password = crypto::draw_secret().password;
   if (const auto set = set_password(command, password); !set) {
     return config::report(set.error());
   }
-  const std::string token = to_base64(as_bytes(command.user_name + ':' + password));
+  const std::string token = access::bearer_token_of(command.user_name, password);
   return std::puts(token.c_str()) >= 0 && std::fflush(stdout) == 0 ? os::kExitOk : os::kExitFailure;
 }
 

@@ -62,17 +62,21 @@ void load_rules(const std::string& file, Access& access, Problems& problems) {
   access.rules = *text;
 }
 
-access::AuthenticationMethods make_methods(const access::PasswordFile& users,
-                                           const AuthenticatorPorts& ports) {
+// `hasher` keeps the hasher of `passwords` alive for as long as the result lives.
+std::shared_ptr<const access::Authenticators> add_methods(access::PasswordAuthenticator passwords,
+                                                          std::shared_ptr<const void> hasher,
+                                                          const AuthenticatorPorts& ports) {
   access::AuthenticationMethods::List methods;
-  const auto has_verifier = [](const auto& user) {
-    return access::ScramVerifier::is_form(user.second);
-  };
-  if (std::ranges::any_of(users.hashes(), has_verifier)) {
+  if (passwords.users().has_verifiers()) {
     methods.push_back(std::make_unique<access::ScramSha256>(
-        users, access::ScramSha256::Ports{ports.sha256, ports.fill_random}));
+        passwords.users(), access::ScramSha256::Ports{ports.sha256, ports.fill_random}));
   }
-  return access::AuthenticationMethods(std::move(methods));
+  const auto both =
+      std::make_shared<std::pair<std::shared_ptr<const void>, access::Authenticators>>(
+          std::move(hasher),
+          access::Authenticators{std::move(passwords),
+                                 access::AuthenticationMethods(std::move(methods))});
+  return {both, &both->second};
 }
 
 }  // namespace
@@ -88,15 +92,17 @@ access::Anonymous anonymous_of(const AccessConfig& config, bool has_stored_users
 
 std::shared_ptr<const access::Authenticators> make_authenticators(const access::PasswordFile& users,
                                                                   const AccessConfig& config,
-                                                                  const AuthenticatorPorts& ports,
-                                                                  bool has_stored_users) {
+                                                                  const AuthenticatorPorts& ports) {
   const auto hasher =
       std::make_shared<RenewingHasher>(ports.hasher, config.password_file, users, ports.log);
-  auto made = std::make_shared<const access::Authenticators>(access::Authenticators{
-      .passwords = {users, {*hasher, ports.sha256}, anonymous_of(config, has_stored_users)},
-      .methods = make_methods(users, ports)});
-  // The hasher lives as long as the authenticators that use it.
-  return {std::make_shared<std::pair<decltype(hasher), decltype(made)>>(hasher, made), made.get()};
+  return add_methods({users, {*hasher, ports.sha256}, anonymous_of(config, false)}, hasher, ports);
+}
+
+std::shared_ptr<const access::Authenticators> with_stored_users(
+    std::shared_ptr<const access::Authenticators> of_file, const access::StoredUsers& stored,
+    const AccessConfig& config, const AuthenticatorPorts& ports) {
+  auto passwords = of_file->passwords.with(stored, anonymous_of(config, stored.size() > 0));
+  return add_methods(std::move(passwords), std::move(of_file), ports);
 }
 
 Result<admin::Tokens, Problems> load_tokens(const std::string& file) {

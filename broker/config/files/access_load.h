@@ -43,10 +43,13 @@ struct AuthenticatorPorts {
 
 [[nodiscard]] access::Anonymous anonymous_of(const AccessConfig& config, bool has_stored_users);
 
-// The result offers SCRAM if at least one user has a verifier. With `has_stored_users`, it checks
-// names even without a password file and without users, so that a removed user stays out.
+// The result offers SCRAM if at least one user has a verifier.
 [[nodiscard]] std::shared_ptr<const access::Authenticators> make_authenticators(
-    const access::PasswordFile& users, const AccessConfig& config, const AuthenticatorPorts& ports,
-    bool has_stored_users = false);
+    const access::PasswordFile& users, const AccessConfig& config, const AuthenticatorPorts& ports);
+// Puts stored users before those of a file, in constant time. If any name is stored, the result
+// checks names even without a password file and without users, so that a removed user stays out.
+[[nodiscard]] std::shared_ptr<const access::Authenticators> with_stored_users(
+    std::shared_ptr<const access::Authenticators> of_file, const access::StoredUsers& stored,
+    const AccessConfig& config, const AuthenticatorPorts& ports);
 
 }  // namespace godwit::config

@@ -45,7 +45,13 @@ RenewingHasher::RenewingHasher(const access::PasswordHasher& hasher, std::string
     : hasher_(hasher),
       file_(std::move(file)),
       batch_size_((count_mosquitto_hashes(users) + kRewritesMax - 1) / kRewritesMax),
-      log_(std::move(log)) {}
+      log_(std::move(log)) {
+  for (const auto& [name, its_hash] : users.hashes()) {
+    if (access::MosquittoHash::is_form(its_hash)) {
+      due_.insert(its_hash);
+    }
+  }
+}
 
 RenewingHasher::~RenewingHasher() { write_batch(); }
 
@@ -63,7 +69,7 @@ bool RenewingHasher::verify(std::string_view encoded_hash, std::string_view pass
 
 void RenewingHasher::renew(std::string_view old_hash, std::string_view password) const {
   std::unique_lock lock(mutex_);
-  if (has_given_up_ || !seen_.emplace(old_hash).second) {
+  if (has_given_up_ || due_.erase(std::string(old_hash)) == 0) {
     return;
   }
   if (!os::is_writable_file(file_)) {

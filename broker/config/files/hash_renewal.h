@@ -53,7 +53,7 @@ class RenewingHasher final : public access::PasswordHasher {
   // The threads of the authentication pool share these members. Both collections hold each hash of
   // the file at most once.
   mutable std::mutex mutex_;
-  mutable std::set<std::string, std::less<>> seen_;
+  mutable std::set<std::string, std::less<>> due_;  // A stored user's hash is not among these.
   mutable access::NewHashes batch_;
   mutable bool has_given_up_ = false;
 };

@@ -18,14 +18,6 @@ admin::AccessState state_of_files(const config::Access& files) {
           .policy = files.policy};
 }
 
-access::PasswordFile::Hashes users_only_in(const access::PasswordFile& one,
-                                           const access::PasswordFile& other) {
-  access::PasswordFile::Hashes users;
-  std::ranges::set_difference(one.hashes(), other.hashes(), std::inserter(users, users.end()),
-                              users.value_comp());
-  return users;
-}
-
 }  // namespace
 
 LiveAccess::LiveAccess(const config::Access& files, config::AccessConfig config, const Needs& needs)
@@ -42,6 +34,15 @@ void LiveAccess::connect(std::vector<net::IoMailbox*> fronts) {
 void LiveAccess::set_files(const config::Access& files, const config::AccessConfig& config) {
   const bool has_same_rules =
       files_.file_rules != nullptr ? *files_.file_rules == files.rules : !files.rules.has_value();
+  access::PasswordFile::Hashes changed;
+  std::ranges::set_symmetric_difference(files_.file_users->hashes(), files.users.hashes(),
+                                        std::inserter(changed, changed.end()));
+  for (const auto& [name, hash] : changed) {
+    const std::lock_guard lock(mutex_);
+    changed_users_.set(name);
+    has_file_lost_users_ = has_file_lost_users_ || files.users.find(name) == nullptr;
+  }
+  of_file_ = config::make_authenticators(files.users, config, needs_.ports);
   files_ = state_of_files(files);
   config_ = config;
   apply({.users = true, .rules = !has_same_rules});
@@ -49,8 +50,18 @@ void LiveAccess::set_files(const config::Access& files, const config::AccessConf
 
 void LiveAccess::stored(std::string_view key, std::string_view value) {
   const std::lock_guard lock(mutex_);
-  records_.set(key, value, needs_.clock.now(), os::SystemWallClock().milliseconds_since_1970());
-  changes_.users = changes_.users || key.starts_with(admin::kUserRecord);
+  using enum admin::StoredAccess::Change;
+  const auto change =
+      records_.set(key, value, needs_.clock.now(), os::SystemWallClock().milliseconds_since_1970());
+  if (change == kNone) {
+    return;
+  }
+  if (key.starts_with(admin::kUserRecord)) {
+    changes_.users = true;
+    if (change == kRemoved || has_file_lost_users_) {
+      changed_users_.set(admin::StoredAccess::name_in(key));
+    }
+  }
   changes_.rules = changes_.rules || key.starts_with(admin::kRuleRecord);
   changes_.bans = changes_.bans || key.starts_with(admin::kBanRecord);
   if (!std::exchange(is_posted_, true)) {
@@ -66,6 +77,7 @@ std::shared_ptr<const admin::AccessState> LiveAccess::state() const {
 void LiveAccess::apply(Changes changes) {
   const std::shared_ptr<const admin::AccessState> before = state();
   auto now = std::make_shared<admin::AccessState>(files_);
+  PackedMap names;
   {
     const std::lock_guard lock(mutex_);
     records_.remove_expired(needs_.clock.now());
@@ -73,15 +85,15 @@ void LiveAccess::apply(Changes changes) {
     changes = {changes.users || changes_.users, changes.rules || changes_.rules,
                changes.bans || changes_.bans};
     changes_ = {};
+    names = std::exchange(changed_users_, {});
     is_posted_ = false;
   }
-  now->ignores_user_names =
-      config::anonymous_of(config_, !now->stored.all(admin::kUserRecord).empty()) ==
-      access::Anonymous::kEverybody;
+  now->ignores_user_names = config::anonymous_of(config_, now->stored.users().size() > 0) ==
+                            access::Anonymous::kEverybody;
   now->policy = changes.rules ? now->stored.rules_before(files_.policy) : before->policy;
   now->bans = changes.bans ? now->stored.bans() : before->bans;
   if (changes.users) {
-    apply_users(*before, *now);
+    apply_users(*before, *now, names);
   }
   if (changes.rules && !is_incomplete_) {
     needs_.shards.post([policy = now->policy](auto& server) { server.set_policy(*policy); });
@@ -104,39 +116,46 @@ void LiveAccess::apply(Changes changes) {
 }
 
 // A user whom an operator removes is disconnected. A user who leaves the file is not.
-void LiveAccess::apply_users(const admin::AccessState& before, const admin::AccessState& now) {
-  const access::PasswordFile users = now.stored.users_over(*now.file_users);
-  const auto former = needs_.logins.authenticators();
-  // Only the file counts here. A node that catches up learns of a stored removal long after it,
-  // when the sessions may be those of the next user already.
-  auto left = users_only_in(*before.file_users, *now.file_users);
-  std::erase_if(left, [&](const auto& one) {
-    return now.stored.find(admin::StoredAccess::key_of(admin::kUserRecord, one.first)) != nullptr;
-  });
+void LiveAccess::apply_users(const admin::AccessState& before, const admin::AccessState& now,
+                             const PackedMap& names) {
+  access::PasswordFile::Hashes left;
   access::PasswordFile::Hashes came;
-  std::ranges::set_difference(users.hashes(), former->passwords.users().hashes(),
-                              std::inserter(came, came.end()));
-  for (const auto& [name, hash] : users_only_in(former->passwords.users(), users)) {
-    needs_.logins.note_removal(name);
-  }
-  needs_.shards.post([left = std::move(left), came = std::move(came)](auto& server) {
-    server.shards().change_users(left, came);
-  });
-  needs_.logins.replace(config::make_authenticators(users, config_, needs_.ports,
-                                                    !now.stored.all(admin::kUserRecord).empty()));
-  needs_.pool.replace(needs_.logins.authenticators());
+  std::vector<std::string> gone;
   std::shared_ptr<access::Bans> removed;
-  for (const admin::AccessState* state : {&before, &now}) {
-    for (const auto& [key, entry] : state->stored.all(admin::kUserRecord)) {
-      const std::string& name = entry.record.name;
-      // A user who has left the file may still be connected when an operator removes the name.
-      const bool was_there = before.has_user(name) || before.stored.find(key) == nullptr;
-      if (was_there && !now.has_user(name)) {
-        needs_.logins.note_removal(name);
-        removed = removed != nullptr ? removed : std::make_shared<access::Bans>();
-        removed->add(access::BanKind::kUser, name, kNever);
-      }
+  names.for_each([&](std::string_view name, std::string_view /*value*/) {
+    const bool was_stored = before.stored.users().find(name).has_value();
+    const bool is_stored = now.stored.users().find(name).has_value();
+    // Only the file counts here. A node that catches up learns of a stored removal long after it,
+    // when the sessions may be those of the next user already.
+    if (const std::string* in_file = before.file_users->find(name);
+        in_file != nullptr && !is_stored && now.file_users->find(name) == nullptr) {
+      left.emplace(name, *in_file);
     }
+    const std::string former = before.hash_of(name);
+    const std::string hash = now.hash_of(name);
+    if (!hash.empty() && hash != former) {
+      came.emplace(name, hash);
+    }
+    // A user who has left the file may still be connected when an operator removes the name.
+    if (!hash.empty() || (former.empty() && (was_stored || !is_stored))) {
+      return;
+    }
+    needs_.logins.note_removal(gone.emplace_back(name));
+    if (was_stored || is_stored) {
+      removed = removed != nullptr ? removed : std::make_shared<access::Bans>();
+      removed->add(access::BanKind::kUser, gone.back(), kNever);
+    }
+  });
+  if (!names.empty()) {
+    needs_.shards.post([left = std::move(left), came = std::move(came)](auto& server) {
+      server.shards().change_users(left, came);
+    });
+  }
+  needs_.logins.replace(
+      config::with_stored_users(of_file_, now.stored.users(), config_, needs_.ports));
+  needs_.pool.replace(needs_.logins.authenticators());
+  for (const std::string& name : gone) {
+    needs_.pool.forget(name);
   }
   if (removed != nullptr) {
     on_fronts({[removed](front::Front& front, front::Turn& turn) {

@@ -54,7 +54,8 @@ class LiveAccess final : public front::OwnRecords {
   };
 
   void apply(Changes changes);
-  void apply_users(const admin::AccessState& before, const admin::AccessState& now);
+  void apply_users(const admin::AccessState& before, const admin::AccessState& now,
+                   const PackedMap& names);
   void on_fronts(const net::FrontCall& call);
   // Calls `then` on the service thread when each front has taken the mail that it has now.
   void after_fronts(std::function<void()> then);
@@ -63,11 +64,16 @@ class LiveAccess final : public front::OwnRecords {
   std::vector<net::IoMailbox*> fronts_;
   config::AccessConfig config_;
   admin::AccessState files_;  // It has no records.
+  std::shared_ptr<const access::Authenticators> of_file_ = needs_.logins.authenticators();
   bool is_incomplete_ = false;
 
   mutable std::mutex mutex_;  // Guards the following fields.
   admin::StoredAccess records_;
   Changes changes_;
+  // These users have changed in a way that may concern sessions or connections. A new hash does so
+  // only if the name has left the file before (shard_server::Namesakes).
+  PackedMap changed_users_;
+  bool has_file_lost_users_ = false;
   bool is_posted_ = true;  // `apply` will run, so a further record need not ask for it.
   std::shared_ptr<const admin::AccessState> state_;
 };

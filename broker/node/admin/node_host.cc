@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/encoding/split.h"
+#include "broker/access/crypto/drawn_hasher.h"
 #include "broker/access/crypto/password_hasher.h"
 #include "broker/access/crypto/scram_hasher.h"
 #include "broker/admin/api/route.h"
@@ -90,6 +91,10 @@ Result<std::string> NodeHost::hash(std::string_view password, bool for_scram) {
   return for_scram ? crypto::ScramHasher(access::kScramIterationsMin).hash(password)
                    : crypto::Argon2PasswordHasher().hash(password);
 }
+
+access::DrawnSecret NodeHost::draw_secret() { return crypto::draw_secret(); }
+
+bool NodeHost::has_scale_level() const { return needs_.shards.cluster().has_scale_level(); }
 
 // --- other nodes ---------------------------------------------------------------------------------
 

@@ -44,6 +44,8 @@ class NodeHost final : public admin::Host {
   [[nodiscard]] std::shared_ptr<const admin::AccessState> access() const override;
   [[nodiscard]] connector::Control* connectors() const override { return needs_.connectors; }
   [[nodiscard]] Result<std::string> hash(std::string_view password, bool for_scram) override;
+  [[nodiscard]] access::DrawnSecret draw_secret() override;
+  [[nodiscard]] bool has_scale_level() const override;
 
   [[nodiscard]] std::vector<admin::Member> members() const override;
   [[nodiscard]] bool is_spread() const override { return needs_.shards.is_spread(); }

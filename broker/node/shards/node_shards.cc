@@ -272,7 +272,11 @@ std::size_t NodeShards::retained_bytes() {
     ++held;
     const auto read =
         local.replica->shard().for_each_retained([&](records::ShardTime, ByteView record) {
-          bytes += sizeof(mqtt::Message) + records::whole_size(record);
+          BigEndianReader reader(record);
+          if (const auto message = records::take_record(reader);
+              !message || message->tenant != front::kOwnTenant) {
+            bytes += sizeof(mqtt::Message) + records::whole_size(record);
+          }
         });
     if (!read) {
       fail_with(read.error().text);

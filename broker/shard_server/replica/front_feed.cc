@@ -43,13 +43,19 @@ void tell_retained(ShardId shard, const shard::Effects& effects, std::uint16_t t
   }
 }
 
+std::string topic_key_of(const records::MessageRecord& message) {
+  Bytes tenant;
+  put_big_endian(tenant, message.tenant.value(), sizeof(TenantId));
+  return std::string(as_text(tenant)).append(message.topic.text());
+}
+
 Result<FrontCopy, shard::ApplyError> front_copy_of(shard::Shard& shard) {
   FrontCopy copy;
   for_each_route_of(shard, [&](const RouteTold& one) { ++copy.routes[{one.tenant, one.filter}]; });
   auto read = shard.for_each_retained([&](records::ShardTime /*time*/, ByteView record) {
     BigEndianReader reader(record);
     if (const auto message = records::take_record(reader)) {
-      copy.retained.emplace(message->tenant, message->topic.text());
+      copy.retained.set(topic_key_of(*message));
     }
   });
   if (!read) {
@@ -67,13 +73,16 @@ void take_back(ShardId shard, const FrontCopy& surplus, std::uint16_t thread_cou
       }
     }
   }
-  for (const auto& [tenant, topic] : surplus.retained) {
+  surplus.retained.for_each([&](std::string_view key, std::string_view /*value*/) {
+    const TenantId tenant(
+        static_cast<std::uint32_t>(BigEndianReader(as_bytes(key)).number(sizeof(TenantId))));
+    const std::string_view topic = key.substr(sizeof(TenantId));
     Bytes gone;
     records::append_record(
         gone, {.tenant = tenant, .topic = mqtt::TopicName::from_checked(topic), .to_retain = true});
     answers.tell(records::home_of(shard, thread_count),
                  records::RetainedTold{shard, std::string(as_text(gone)), {}});
-  }
+  });
 }
 
 Result<void, shard::ApplyError> replace_front_copy(FrontCopy before, shard::Shard& shard,
@@ -88,7 +97,7 @@ Result<void, shard::ApplyError> replace_front_copy(FrontCopy before, shard::Shar
   auto read = shard.for_each_retained([&](records::ShardTime time, ByteView record) {
     BigEndianReader reader(record);
     if (const auto message = records::take_record(reader)) {
-      before.retained.erase({message->tenant, std::string(message->topic.text())});
+      before.retained.erase(topic_key_of(*message));
       answers.tell(
           records::home_of(shard.id(), thread_count),
           records::RetainedTold{shard.id(), std::string(as_text(record)), shard.time() - time});

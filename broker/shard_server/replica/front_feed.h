@@ -7,10 +7,10 @@
 #include <cstdint>
 #include <functional>
 #include <map>
-#include <set>
 #include <string>
 #include <utility>
 
+#include "base/containers/packed_map.h"
 #include "broker/shard/shard.h"
 #include "broker/shard_server/common/request.h"
 #include "cluster/raft/types/ids.h"
@@ -30,9 +30,10 @@ void tell_retained(ShardId shard, const shard::Effects& effects, std::uint16_t t
 struct FrontCopy {
   using Name = std::pair<TenantId, std::string>;
   std::map<Name, std::int64_t> routes;  // Number of subscriptions, by filter.
-  std::set<Name> retained;              // Topics.
+  PackedMap retained = {};              // Its keys are those of `topic_key_of`.
   bool has_unnamed_routes = false;      // `routes` has only the shared groups, as in an outline.
 };
+[[nodiscard]] std::string topic_key_of(const records::MessageRecord& message);
 [[nodiscard]] Result<FrontCopy, shard::ApplyError> front_copy_of(shard::Shard& shard);
 // Takes these routes and retained messages from the fronts. A negative number adds routes.
 void take_back(ShardId shard, const FrontCopy& surplus, std::uint16_t thread_count,

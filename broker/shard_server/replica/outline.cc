@@ -26,18 +26,14 @@ void Outline::take_over(const KeptCopy& copy, bool is_exact, Instant now) {
       groups_.emplace_hint(groups_.end(), name, members);
     }
   }
-  for (const FrontCopy::Name& name : copy.copy.retained) {
-    topics_.emplace_hint(topics_.end(), name, Topic{generation_});
-  }
+  topics_ = copy.copy.retained;
   topics_pruned_ = topics_.size();
 }
 
 KeptCopy Outline::hand_over() {
   KeptCopy kept{{.routes = std::exchange(groups_, {}), .has_unnamed_routes = true}, reached_};
-  while (!topics_.empty()) {
-    kept.copy.retained.insert(kept.copy.retained.end(),
-                              std::move(topics_.extract(topics_.begin()).key()));
-  }
+  kept.copy.retained = std::exchange(topics_, {});
+  unloaded_topics_ = {};
   loaded_groups_.clear();
   index_ = {};
   ++request_;
@@ -80,6 +76,7 @@ bool Outline::take(const records::OutlinePiece& piece, Instant now, Answers& ans
 // The former routes stay during a load, because a lease may rely on them.
 void Outline::begin_load(Instant now, Answers& answers) {
   ++generation_;
+  unloaded_topics_ = topics_;
   if (is_whole()) {
     loads_since_ = now;
   } else if (now >= loads_since_ + kOwnerLease) {
@@ -96,9 +93,8 @@ void Outline::end_load(Answers& answers) {
   for (const auto& [name, members] : groups_) {
     surplus.routes[name] -= members;
   }
-  std::erase_if(topics_, [&](const auto& one) {
-    return one.second.generation != generation_ && surplus.retained.insert(one.first).second;
-  });
+  surplus.retained = std::exchange(unloaded_topics_, {});
+  surplus.retained.for_each([&](std::string_view key, std::string_view) { topics_.erase(key); });
   take_back(shard_, surplus, thread_count_, answers);
   answers.tell_every(thread_count_, records::RoutesSwept{shard_, generation_});
 }
@@ -123,15 +119,20 @@ void Outline::retain(std::string_view record, std::chrono::milliseconds age, Ins
                records::RetainedTold{shard_, std::string(record), age});
   BigEndianReader reader(as_bytes(record));
   const records::MessageRecord message = records::take_record(reader).value();
-  FrontCopy::Name name(message.tenant, message.topic.text());
+  const std::string name = topic_key_of(message);
+  unloaded_topics_.erase(name);
   if (message.payload.empty()) {
     topics_.erase(name);
     return;
   }
-  topics_[std::move(name)] = {generation_, message.lifetime ? now + *message.lifetime : kNever};
+  topics_.set(name, message.lifetime ? packed_instant(now + *message.lifetime) : "");
   // No change reports an expiry, which the fronts find by themselves.
   if (topics_.size() > 2 * topics_pruned_) {
-    std::erase_if(topics_, [&](const auto& one) { return one.second.expires < now; });
+    PackedMap(topics_).for_each([&](std::string_view key, std::string_view expires) {
+      if (!expires.empty() && unpacked_instant(expires) < now) {
+        topics_.erase(key);
+      }
+    });
     topics_pruned_ = topics_.size();
   }
 }

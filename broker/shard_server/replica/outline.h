@@ -54,10 +54,6 @@ class Outline {
 
  private:
   using Groups = std::map<FrontCopy::Name, std::int64_t>;  // Number of members, by filter.
-  struct Topic {
-    std::uint32_t generation = 0;
-    Instant expires = kNever;
-  };
 
   void begin_load(Instant now, Answers& answers);
   void end_load(Answers& answers);
@@ -79,9 +75,10 @@ class Outline {
   std::vector<NodeId> witnesses_;
   std::optional<ShardClock> clock_;
   FrontRoutes front_routes_;
-  Groups groups_;         // As the fronts have them.
-  Groups loaded_groups_;  // These replace them at the end of a load.
-  std::map<FrontCopy::Name, Topic> topics_;
+  Groups groups_;              // As the fronts have them.
+  Groups loaded_groups_;       // These replace them at the end of a load.
+  PackedMap topics_;           // The value of a topic is empty, or the time at which it expires.
+  PackedMap unloaded_topics_;  // The load that is under way has not brought these yet.
   std::size_t topics_pruned_ = 0;  // Their number when the expired ones were last removed.
 };
 

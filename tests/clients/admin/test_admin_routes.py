@@ -144,6 +144,8 @@ class Tour:
 
         for password in ("first", "second"):
             self.expect_missing(self.admin.call("PUT", "/users/{name}", name="ann", password=password))
+        self.expect_missing(self.admin.call("POST", "/users", users=f"bob:$drawn${'A' * 43}="))
+        self.expect_missing(self.admin.call("POST", "/users/{name}/token", name="bob"))
         self.admin.call("PUT", "/users/{name}", name="bob", password="x", scram=True)
         self.assertEqual((reason(b"first"), self.admin.client("ann's")["last_refused"]["reason"]),
                          (0x86, "bad_user_name_or_password"))

@@ -58,7 +58,7 @@ class ScramSha256Test : public ::testing::Test {
     return file;
   }
 
-  ScramSha256 method_{file(), {kSha256, fill_with_seven}};
+  ScramSha256 method_{{file(), kSha256}, {kSha256, fill_with_seven}};
   std::unique_ptr<AuthenticationExchange> exchange_ = method_.begin();
 
   std::string challenge(std::string_view client_first) {

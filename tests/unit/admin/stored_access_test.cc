@@ -30,10 +30,41 @@ TEST(StoredAccess, lists_one_kind_in_the_order_of_names_and_forgets_what_it_cann
   }
   stored.set(StoredAccess::key_of(kRuleRecord, "c"), "{", {}, 0);
   std::string names;
-  for (const auto& [key, entry] : stored.all(kRuleRecord, "a/#")) {
+  for (const auto& entry : stored.all(kRuleRecord, "a/#")) {
     names += entry.record.name + ' ';
   }
   EXPECT_EQ(names, "ab b ");
+}
+
+TEST(StoredAccess, gives_a_user_back_as_it_was_stored) {
+  using enum StoredAccess::Change;
+  StoredAccess stored;
+  for (const char* name : {"plain", "ä", "a\\", R"(a","text":"b)"}) {
+    const std::string key = StoredAccess::key_of(kUserRecord, name);
+    const std::string value = StoredAccess::value_of({name, name});
+    EXPECT_EQ(stored.set(key, value, {}, 0), kSet);
+    EXPECT_EQ(stored.set(key, value, {}, 0), kNone);
+    EXPECT_EQ(StoredAccess::value_of(stored.find(key).value().record), value);
+    EXPECT_EQ(stored.set(key, "", {}, 0), kRemoved);
+  }
+  EXPECT_EQ(stored.size(), 0U);
+}
+
+TEST(StoredAccess, forgets_a_ban_at_its_latest_end_and_leaves_earlier_copies_alone) {
+  StoredAccess stored;
+  const auto ban = [&](const char* name, std::uint64_t ends) {
+    stored.set(StoredAccess::key_of(kBanRecord, name), StoredAccess::value_of({name, "", ends}), {},
+               0);
+  };
+  ban("address:10.0.0.0/8", 1'000);
+  ban("client:a", 1'000);
+  ban("client:a", 3'000);
+  const auto before = stored.bans();
+  stored.remove_expired(Instant() + seconds(2));
+  EXPECT_EQ(stored.count(kBanRecord), 1U);
+  EXPECT_TRUE(stored.bans()->find({"a", "", ""}, Instant() + seconds(2)));
+  EXPECT_FALSE(stored.bans()->find({"", "", "10.0.0.1"}, {}));
+  EXPECT_TRUE(before->find({"", "", "10.0.0.1"}, {}));
 }
 
 }  // namespace

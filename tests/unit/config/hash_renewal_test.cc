@@ -54,6 +54,12 @@ TEST_F(HashRenewal, a_login_replaces_its_hash_and_nothing_else) {
   EXPECT_THAT(lines.text(), HasSubstr("event=password_hashes_renewed"));
 }
 
+TEST_F(HashRenewal, a_hash_that_the_file_lacks_is_left_alone) {
+  renewing.emplace(argon2, "", access::PasswordFile(), Log(lines));
+  EXPECT_TRUE(log_in(kMosquittoSha512));
+  EXPECT_EQ(lines.text(), "");
+}
+
 TEST_F(HashRenewal, a_wrong_password_changes_nothing) {
   EXPECT_FALSE(renewing->verify(kMosquittoSha512, "guess"));
   renewing.reset();

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <iterator>
 
 #include "broker/admin/api/connectors/survey.h"
 #include "broker/admin/api/routes/publishing.h"
@@ -12,7 +11,7 @@
 namespace godwit::admin {
 namespace {
 
-constexpr std::ptrdiff_t kStoredConnectorsMax = 64;
+constexpr std::size_t kStoredConnectorsMax = 64;
 constexpr std::uint32_t kConnectorsLevel = 3;
 
 // Raising the level ends the way back to a release, so that is left to the operator.
@@ -30,8 +29,10 @@ Outcome<void> check_connectors_level(const Call& call) {
 }
 
 bool has_connector_record(const Call& call, std::string_view kind) {
-  return call.host().access()->stored.find(StoredAccess::key_of(kind, call.text("name"))) !=
-         nullptr;
+  return call.host()
+      .access()
+      ->stored.find(StoredAccess::key_of(kind, call.text("name")))
+      .has_value();
 }
 
 // Without `text`, the record is removed.
@@ -62,8 +63,7 @@ Outcome<std::string> checked_definition(const Call& call) {
     return problem(kInvalid, "Nothing is changed: " + detail);
   }
   const std::shared_ptr<const AccessState> access = call.host().access();
-  const StoredAccess::Range all = access->stored.all(kConnectorRecord);
-  if (std::distance(all.begin(), all.end()) >= kStoredConnectorsMax &&
+  if (access->stored.count(kConnectorRecord) >= kStoredConnectorsMax &&
       !has_connector_record(call, kConnectorRecord)) {
     return problem(
         kRefused, fmt::format("{} connectors are stored. Remove one first.", kStoredConnectorsMax));

@@ -1,4 +1,4 @@
-#include "broker/admin/api/routes/user_end.h"
+#include "broker/admin/api/access/user_end.h"
 
 #include <fmt/format.h>
 
