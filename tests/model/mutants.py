@@ -5,7 +5,7 @@
 
 A mutant is one source file changed in one place, compiled as the build DIR (build/mutants) compiles
 it and linked before the room's archive, so nothing else is built. Fails if a mutant survives N traces
-(200,000) of model_check_store, if its text is no longer in the source, or if it does not compile.
+(200,000) of its `program` (model_check_store), if its text is no longer in the source, or if it does not compile.
 """
 
 import argparse
@@ -55,9 +55,9 @@ def run(words, **settings):
     return subprocess.run(words, capture_output=True, text=True, check=False, **settings)
 
 
-def link_command(build):
+def link_command(build, program):
     """Returns the command that links the model checker."""
-    said = run(["ninja", "-C", str(build), "-t", "commands", "-s", f"bin/{PROGRAM}"]).stdout
+    said = run(["ninja", "-C", str(build), "-t", "commands", "-s", f"bin/{program}"]).stdout
     command = said.strip().splitlines()[-1]
     # Ninja's command has the form ": && c++ ... && :".
     return next(part for part in command.split("&&") if " -o " in part).strip()
@@ -107,10 +107,10 @@ def main():
     mutants = [m for m in read_list() if not options.names or m["name"] in options.names]
     folder = options.build / "mutants"
     folder.mkdir(exist_ok=True)
-    link = link_command(options.build)
+    links = {name: link_command(options.build, name) for name in {m.get("program", PROGRAM) for m in mutants}}
     failed = 0
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
-        tried = pool.map(lambda mutant: try_mutant(mutant, options, link, folder), mutants)
+        tried = pool.map(lambda m: try_mutant(m, options, links[m.get("program", PROGRAM)], folder), mutants)
         for number, (mutant, fault) in enumerate(zip(mutants, tried), 1):
             failed += fault is not None
             print(f"[{number}/{len(mutants)}] {mutant['name']}: {fault or 'found'}", flush=True)

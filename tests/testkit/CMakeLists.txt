@@ -39,3 +39,7 @@ add_testkit(layers_testkit
 
 add_testkit(fuzz_testkit SOURCES ../fuzz/script.cc MAY_USE base mqtt)
 add_testkit(fuzz_replay_main SOURCES ../fuzz/replay_main.cc)
+
+add_testkit(rights_testkit
+  SOURCES ../model/rights/reading.cc ../model/rights/real.cc ../model/rights/scene.cc
+  MAY_USE base mqtt access)

@@ -391,7 +391,9 @@ std::optional<Decision> Policy::decision(const Subject& subject, Action action,
       return Decision{"allow everything", true, {"is_superuser"}};
     }
     if (const Permission* own = first_of_grant(subject, action, topic)) {
-      return Decision{line_of(*own), true, {grant->rules_source}};
+      Decision made{line_of(*own), true, sources_of(Rule{*own, Rule::Who::kEveryone, {}}, grant)};
+      made.sources.insert(made.sources.begin(), grant->rules_source);
+      return made;
     }
     if (rule == nullptr || grant.is_unreadable()) {
       return Decision{"deny what is not listed", true, {grant->rules_source}};

@@ -1,0 +1,202 @@
+#include "tests/model/rights/scene.h"
+
+#include <random>
+
+namespace godwit::rights {
+namespace {
+
+class Drawing {
+ public:
+  explicit Drawing(std::uint64_t seed) : chance_(seed), levels_(one_in(8) ? 3 : 2) {}
+
+  bool one_in(std::size_t count) { return below(count) == 0; }
+  std::size_t below(std::size_t count) { return chance_() % count; }
+  std::string word(std::initializer_list<const char*> words) {
+    return words.begin()[below(words.size())];
+  }
+
+  const Topics& topics() const {
+    static const Topics kShort = all_topics(2);
+    static const Topics kLong = all_topics(3);
+    return levels_ == 2 ? kShort : kLong;
+  }
+
+  // Topics with the words that names have are drawn more often, because placeholders match them.
+  Topic topic(const Topics& from) {
+    const Topic& first = from[below(from.size())];
+    return text_of(first).find_first_not_of("ab/") == std::string::npos ? first
+                                                                        : from[below(from.size())];
+  }
+
+  Topic pattern(std::initializer_list<const char*> words) {
+    Topic levels(one_in(2) ? 1 : below(levels_ + 1));
+    for (std::string& level : levels) {
+      level = word(words);
+    }
+    if (levels.empty() || levels == Topic{""} || !one_in(4)) {
+      levels.emplace_back("#");
+    }
+    return levels;
+  }
+
+  Rules rules() {
+    Rules drawn;
+    if (one_in(3)) {
+      drawn.stored = lines(3, false);
+    }
+    if (!one_in(3)) {
+      drawn.file = lines(7, false);
+    }
+    if (drawn.file || !drawn.stored.empty()) {
+      Lines& first = drawn.stored.empty() ? *drawn.file : drawn.stored;
+      for (const char* top : {"+", "$x", "$SYS", "$dead"}) {
+        first.insert(first.begin(), {true, std::string("user ") + kWitness, "any", {top, "#"}});
+      }
+    }
+    return drawn;
+  }
+
+  Claims claims() {
+    Claims drawn{.is_superuser = one_in(10), .is_unreadable = one_in(60)};
+    for (const char* role : {"a", "r"}) {
+      if (one_in(2)) {
+        drawn.roles.emplace_back(role);
+      }
+    }
+    for (const char* name : {"site", "zone"}) {
+      if (!one_in(4)) {
+        drawn.attributes[name] = word({"a", "a", "a", "b", "b", "b", "", "a/b", "+", "#", "$x"});
+      }
+    }
+    if (one_in(2)) {
+      drawn.rules = lines(5, true);
+    }
+    return drawn;
+  }
+
+ private:
+  Lines lines(std::size_t count_max, bool is_of_grant) {
+    Lines drawn(below(count_max + 1));
+    for (Line& line : drawn) {
+      line = {!one_in(3),
+              is_of_grant ? "everyone"
+                          : word({"everyone", "everyone", "authenticated", "authenticated",
+                                  "anonymous", "user a", "client b", "role a", "role r", "role r"}),
+              word({"any", "any", "subscribe", "publish"}),
+              pattern({"a", "b", "", "$x", "+", "+", "%u", "%c", "%{site}", "%{site}", "%{zone}"})};
+    }
+    // A wide rule at the end gives the rules that deny something to take away.
+    for (const char* top : {"+", "$x", "$SYS", "$dead"}) {
+      if (one_in(4)) {
+        drawn.push_back({true, "everyone", "any", {top, "#"}});
+      }
+    }
+    return drawn;
+  }
+
+  std::mt19937_64 chance_;
+  std::size_t levels_;
+};
+
+void draw_standings(Drawing& draw, Scene& scene) {
+  Standing now{.user = draw.word({"a", "a", "a", "a", "a", "b", "b", "b", "", "+", "a/b", "$x"}),
+               .client_id = draw.word({"a", "a", "b", "b", "b", "#", "a/b", "$x"})};
+  now.has_grant = !now.user.empty() && !draw.one_in(10);
+  scene.change = now.has_grant ? static_cast<Change>(draw.below(4)) : Change::kNone;
+  for (std::size_t at = 0; at < scene.standings.size(); ++at) {
+    if (at == 0 || draw.one_in(5)) {
+      now.rules = draw.rules();
+    }
+    if (now.has_grant && (at != 1 || scene.change != Change::kNone)) {
+      now.claims = draw.claims();
+    }
+    scene.standings.at(at) = now;
+  }
+}
+
+bool arrives(const Scene& scene, Path path, const Topic& topic) {
+  const auto& [first, second, third] = scene.standings;
+  if (path == Path::kPublish) {
+    return second.may_publish(topic);
+  }
+  if (path == Path::kWill) {
+    Standing when_due = second;
+    when_due.rules =
+        scene.delays_will || scene.change == Change::kTakeover ? third.rules : second.rules;
+    return scene.may_set_will(topic) && when_due.may_publish(topic);
+  }
+  if (path == Path::kGroup && scene.setup == Setup::kCluster) {
+    return second.reach(scene.of_filter) == Reach::kAll;
+  }
+  return second.may_read(topic) && (path != Path::kQueued || third.may_read(topic));
+}
+
+}  // namespace
+
+const Topics& Scene::topics(Path path) const {
+  return path == Path::kPublish || path == Path::kWill ? written : read;
+}
+
+bool Scene::may_subscribe(Path path) const {
+  const Reach reach = standings.at(path == Path::kRetained ? 1 : 0).reach(of_filter);
+  return path == Path::kGroup && setup == Setup::kCluster ? reach == Reach::kAll
+                                                          : reach != Reach::kNone;
+}
+
+bool Scene::may_set_will(const Topic& topic) const {
+  return topic[0] == "$SYS" || standings.at(standing_of_will()).may_publish(topic);
+}
+
+std::vector<std::size_t> Scene::arriving(Path path) const {
+  std::vector<std::size_t> positions;
+  if (path == Path::kPublish || path == Path::kWill || may_subscribe(path)) {
+    for (std::size_t at = 0; at < topics(path).size(); ++at) {
+      if (arrives(*this, path, topics(path)[at])) {
+        positions.push_back(at);
+      }
+    }
+  }
+  return positions;
+}
+
+// No rule and no name has the word "z", so it stands for all other words.
+Topics all_topics(std::size_t levels) {
+  Topics all{Topic()};
+  for (std::size_t at = 0; all[at].size() <= levels; ++at) {
+    for (const std::string& word :
+         all[at].size() < levels ? Words{"a", "b", "", "$x", "z"} : Words{"z"}) {
+      Topic longer = all[at];
+      longer.push_back(word);
+      all.push_back(std::move(longer));
+    }
+  }
+  std::erase_if(all, [](const Topic& topic) { return topic.empty() || topic == Topic{""}; });
+  return all;
+}
+
+Scene draw_scene(std::uint64_t seed) {
+  constexpr std::size_t kClusterOneIn = 64;  // A cluster costs as much as dozens of single nodes.
+  Drawing draw(seed);
+  Scene scene{.seed = seed, .setup = draw.one_in(4) ? Setup::kMemory : Setup::kDisk};
+  scene.setup = draw.one_in(kClusterOneIn) ? Setup::kCluster : scene.setup;
+  scene.threads = draw.one_in(2) ? 1 : 2;
+  draw_standings(draw, scene);
+  scene.is_v5 = scene.change == Change::kAuth || !draw.one_in(3);
+  scene.is_persistent = scene.change >= Change::kLogin || draw.one_in(2);
+  scene.qos = static_cast<std::uint8_t>(draw.below(3));
+  scene.leaves_late = draw.one_in(4);
+  scene.delays_will = scene.is_v5 && scene.is_persistent && draw.one_in(2);
+  scene.restarts = scene.setup == Setup::kDisk && draw.one_in(6);
+  while (scene.of_filter.size() < kCasesOfPath) {
+    scene.filter = draw.pattern({"a", "a", "b", "$x", "+", "+", "+"});
+    scene.of_filter = matching(scene.filter, draw.topics());
+  }
+  for (Topics left = scene.of_filter; scene.read.size() < kCasesOfPath;) {
+    std::erase(left, scene.read.emplace_back(draw.topic(left)));
+    scene.written.push_back(draw.one_in(16) ? Topic{draw.word({"$SYS", "$dead"}), "a", "b"}
+                                            : draw.topic(draw.topics()));
+  }
+  return scene;
+}
+
+}  // namespace godwit::rights

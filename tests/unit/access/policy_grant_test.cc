@@ -1,0 +1,143 @@
+// These tests ask a policy about clients with grants. tests/model/rights has the model.
+
+#include <gtest/gtest.h>
+
+#include <set>
+
+#include "tests/model/rights/real.h"
+#include "tests/model/rights/scene.h"
+
+namespace godwit::rights {
+namespace {
+
+using access::Action;
+
+// An Asked puts questions about one standing to the broker's policy.
+struct Asked {
+  explicit Asked(const Standing& standing)
+      : policy(policy_of(standing.rules)),
+        principal(principal_of(standing)),
+        client_id(standing.client_id) {}
+
+  [[nodiscard]] bool may_read(std::string_view topic) const {
+    return policy->authorize({principal, client_id}, Action::kSubscribe,
+                             mqtt::TopicName::from_checked(topic));
+  }
+  [[nodiscard]] Reach reach(std::string_view filter) const {
+    return static_cast<Reach>(
+        policy->authorize_filter({principal, client_id}, mqtt::TopicFilter::from_checked(filter)));
+  }
+  [[nodiscard]] std::string why(std::string_view topic) const {
+    const auto made = policy->decision({principal, client_id}, Action::kSubscribe,
+                                       mqtt::TopicName::from_checked(topic));
+    if (!made) {
+      return "";
+    }
+    std::string text = made->rule + (made->is_of_grant ? "; grant" : "; operator");
+    for (const std::string& source : made->sources) {
+      text += ' ' + source;
+    }
+    return text;
+  }
+
+  std::shared_ptr<const access::Policy> policy;
+  access::Principal principal;
+  std::string client_id;
+};
+
+Asked ask(std::optional<Lines> file, Claims claims) {
+  return Asked({"ann", "id", {.file = std::move(file)}, true, std::move(claims)});
+}
+
+// Maps every filter of up to three levels and a `#` to the positions of the topics that it matches.
+std::map<std::string, std::vector<std::size_t>> all_filters(const Topics& topics) {
+  std::map<Topic, std::size_t> positions;
+  std::set<Topic> filters;
+  for (Topic one : topics) {
+    positions.emplace(one, positions.size());
+    std::ranges::replace(one, std::string("z"), std::string("+"));
+    if (one.size() <= 3) {
+      filters.insert(one);
+    }
+    one.back() = '#';
+    filters.insert(one);
+  }
+  std::map<std::string, std::vector<std::size_t>> all;
+  for (const Topic& filter : filters) {
+    for (const Topic& topic : matching(filter, topics)) {
+      all[text_of(filter)].push_back(positions.at(topic));
+    }
+  }
+  return all;
+}
+
+TEST(PolicyWithGrants, says_of_every_small_topic_and_filter_what_the_model_says) {
+  const Topics topics = all_topics(3);
+  const auto filters = all_filters(topics);
+  for (std::uint64_t seed = 1; seed <= 300; ++seed) {
+    SCOPED_TRACE("seed " + std::to_string(seed));
+    const Standing standing = draw_scene(seed).standings[0];
+    const Asked asked(standing);
+    std::vector<bool> allowed;
+    for (const Topic& topic : topics) {
+      const bool may = standing.may_read(topic);
+      allowed.push_back(may);
+      ASSERT_EQ(asked.may_read(text_of(topic)), may) << text_of(topic);
+      const std::string why = asked.why(text_of(topic));
+      ASSERT_EQ(why.empty() ? !standing.rules.file : why.starts_with("allow"), may) << why;
+    }
+    for (const auto& [filter, positions] : filters) {
+      const auto count =
+          std::ranges::count_if(positions, [&](std::size_t at) -> bool { return allowed[at]; });
+      const Reach unless_none = count == std::ssize(positions) ? Reach::kAll : Reach::kSome;
+      ASSERT_EQ(asked.reach(filter), count == 0 ? Reach::kNone : unless_none) << filter;
+    }
+  }
+}
+
+TEST(PolicyWithGrants, a_dead_letter_needs_the_right_to_its_topic) {
+  for (std::uint64_t seed = 1; seed <= 300; ++seed) {
+    const Scene scene = draw_scene(seed);
+    for (Topic letter : scene.read) {
+      letter.insert(letter.begin(), {"$dead", "expired"});
+      ASSERT_EQ(Asked(scene.standings[0]).may_read(text_of(letter)),
+                scene.standings[0].may_read(letter))
+          << seed;
+    }
+  }
+}
+
+TEST(PolicyWithGrants, a_missing_attribute_or_a_pattern_in_it_widens_no_rights) {
+  const Lines allowing = {{true, "everyone", "any", {"s", "%{site}", "#"}}};
+  const Lines denying = {{false, "everyone", "any", {"s", "%{site}", "#"}},
+                         {true, "everyone", "any", {"#"}}};
+  EXPECT_EQ(ask(allowing, {.attributes = {{"site", "a"}}}).reach("s/a/#"), Reach::kAll);
+  EXPECT_EQ(ask(denying, {.attributes = {{"site", "a"}}}).reach("s/b/#"), Reach::kAll);
+  for (const Lines& lines : {allowing, denying}) {
+    EXPECT_EQ(ask(lines, {}).reach("s/+/#"), Reach::kNone);
+    for (const char* value : {"", "+", "#", "a/b"}) {
+      EXPECT_EQ(ask(lines, {.attributes = {{"site", value}}}).reach("s/+/#"), Reach::kNone);
+    }
+  }
+}
+
+TEST(PolicyWithGrants, a_decision_names_its_rule_and_the_claims_behind_it) {
+  const Lines file = {{false, "user ann", "any", {"stop"}},
+                      {true, "role r", "subscribe", {"%{site}", "#"}}};
+  const Asked asked = ask(file, {.roles = {"r"},
+                                 .attributes = {{"site", "oslo"}},
+                                 .rules = Lines{{false, "everyone", "any", {"%{site}", "key"}},
+                                                {true, "everyone", "any", {"+"}}}});
+  EXPECT_EQ(asked.why("stop"), "deny user ann any stop; operator");
+  EXPECT_EQ(asked.why("oslo/a"), "allow role r subscribe %{site}/#; operator roles site");
+  EXPECT_EQ(asked.why("oslo/key"), "deny any %{site}/key; grant acl site");
+  EXPECT_EQ(asked.why("a"), "allow any +; grant acl");
+  EXPECT_EQ(asked.why("a/b"), "deny what is not listed; grant acl");
+  EXPECT_EQ(ask(file, {}).why("a/b"), "");
+  EXPECT_EQ(ask(file, {.is_superuser = true}).why("a"), "allow everything; grant is_superuser");
+  EXPECT_EQ(ask(file, {.is_superuser = true}).why("stop"), "deny user ann any stop; operator");
+  EXPECT_EQ(ask({}, {.is_unreadable = true}).why("a"), "deny what is not listed; grant unreadable");
+}
+
+}  // namespace
+}  // namespace godwit::rights
