@@ -133,6 +133,7 @@ SUB_ROOMS = {
     "broker/config": "options sources checks print files",
     "broker/connector": "session kinds",
     "broker/front": "common state delivery shards retained fanout connections packets",
+    "broker/front/common": "rates",
     "broker/front/connections": "admission ownership steering",
     "broker/front/fanout": "shared",
     "broker/gateway": "local",
@@ -226,6 +227,7 @@ PURE_EXCEPTIONS = {
     "base/threads/runner.h": "owns threads",
     "base/threads/runner.cc": "owns threads",
     "broker/connector/port.h": "names the descriptors that its implementation waits for",
+    "broker/front/common/rates/rate_ledger.h": "locks the one ledger in which all I/O threads count",
     "broker/routing/process_routes.cc": "locks the one table that all I/O threads read",
 }
 

@@ -2,7 +2,7 @@ add_room(admin
   SOURCES handlers.cc json.cc tokens.cc workers.cc
           agent/agent.cc agent/node_status.cc agent/scans.cc agent/stored_access.cc
           agent/shard_answers.cc agent/trace_logs.cc agent/visits.cc
-          api/api.cc api/arguments.cc api/call.cc api/continuation.cc api/openapi.cc api/route.cc
+          api/api.cc api/arguments.cc api/call.cc api/continuation.cc api/access/flapping_routes.cc api/openapi.cc api/route.cc
           api/shard_reader.cc
           api/masked_urls.cc api/connectors/connector_changes.cc api/connectors/connector_routes.cc
           api/connectors/letter.cc api/connectors/letter_queue.cc api/connectors/letter_routes.cc

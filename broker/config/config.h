@@ -13,6 +13,7 @@
 #include "base/time.h"
 #include "broker/connector/definition.h"
 #include "broker/front/common/queue_rules.h"
+#include "broker/front/common/rates/rate_plan.h"
 #include "broker/login/definition.h"
 #include "broker/net/accept/placement.h"
 #include "broker/net/layers/tls/tls_settings.h"
@@ -272,6 +273,8 @@ struct Config {
   ClusterConfig cluster;
   LimitsConfig limits;
   std::vector<front::QueueRule> queues;
+  std::vector<front::RateRule> rates = {};
+  front::FlappingRule flapping = {};
   std::vector<connector::Definition> connectors = {};
   ConnectorSettings connector_settings = {};
 

@@ -1,6 +1,8 @@
 add_room(front
   SOURCES dispatch.cc front.cc parts.cc shard_answers.cc
           common/probe.cc common/queue_rules.cc
+          common/rates/rate_ledger.cc common/rates/rate_plan.cc
+          connections/admission/rate_gate.cc delivery/throttle.cc
           connections/admission/admission.cc connections/admission/admission_report.cc
           connections/admission/admission_window.cc connections/auth_flow.cc
           connections/client_ids.cc connections/connect_flow.cc connections/lifecycle.cc
@@ -30,6 +32,9 @@ add_room(front
   HEADERS dispatch.h front.h parts.h
           common/effects.h common/ids.h common/mutant.h common/offers.h common/probe.h
           common/memory_use.h common/queue_rules.h common/settings.h common/weighing.h
+          common/rates/fading_map.h common/rates/rate.h common/rates/rate_ledger.h
+          common/rates/rate_plan.h common/rates/selector.h
+          connections/admission/rate_gate.h delivery/throttle.h
           connections/admission/admission.h connections/admission/admission_report.h
           connections/admission/admission_window.h connections/admission/patience.h
           connections/auth_flow.h connections/client_ids.h connections/connect_flow.h

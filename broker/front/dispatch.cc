@@ -175,6 +175,7 @@ void take_authentication(Parts& parts, Connection& connection, access::Authentic
                          Instant now) {
   if (connection.is<Open>()) {
     parts.auth_flow.authenticated_again(connection, std::move(result));
+    parts.throttle.choose_again(connection);
     return;
   }
   if (!connection.is<Authenticating>()) {

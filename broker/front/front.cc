@@ -106,12 +106,8 @@ const Connection& Front::at(ConnectionIndex index) const { return parts_->connec
       parts_->end_turn_of(connection);
       break;
     }
-    if (parts_->holds(connection, **frame, turn.now)) {
-      break;
-    }
-    // Large publishes are checked last: a publish that was let through must not be held again.
-    if (parts_->retained_quota.holds(connection, **frame, turn.now) ||
-        parts_->large_publishes.holds(connection, **frame, turn.now)) {
+    if (connection.is_metered ? parts_->holds_metered(connection, **frame, turn.now)
+                              : parts_->holds(connection, **frame, turn.now)) {
       break;
     }
     --share.packets;
@@ -270,6 +266,7 @@ void Front::tick(Turn& turn) {
   parts_->session_opens.admit_waiting(turn.now);
   parts_->large_publishes.advance(turn.now);
   parts_->takeovers.advance();
+  parts_->throttle.advance();
   parts_->route_wait.advance(turn.now);
   parts_->retained_quota.advance(turn.now);
   parts_->group_storage.tick(turn.now);
@@ -297,7 +294,8 @@ Instant Front::next_deadline() const {
   return std::min({parts_->timers.next_deadline(), parts_->group_storage.next_deadline(),
                    parts_->route_wait.next_deadline(), parts_->retained_quota.next_deadline(),
                    parts_->admission.next_deadline(), parts_->large_publishes.next_deadline(),
-                   parts_->event_publisher.next_deadline(), parts_->lease_guard.next_deadline()});
+                   parts_->event_publisher.next_deadline(), parts_->lease_guard.next_deadline(),
+                   parts_->throttle.next_deadline()});
 }
 
 void Front::set_policy(const access::Policy& policy, Turn& turn) {

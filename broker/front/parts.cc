@@ -22,6 +22,7 @@ Front::Parts::Parts(const FrontSettings& its_settings,
       client_ids(settings, sessions, registry, mailroom),
       timers(now),
       wire(probe),
+      throttle({settings, connections, wire, log, turn_time}, metrics),
       leases(settings.shards),
       route_wait(leases, connections, wire),
       admission(settings.self, metrics, log),
@@ -55,9 +56,9 @@ Front::Parts::Parts(const FrontSettings& its_settings,
       session_start({settings, policy, sessions, subscriptions, shared, retained, long_fanouts,
                      lifecycle, timers, wire, probe, events}),
       session_opens({settings, connections, sessions, client_ids, admission, on_demand,
-                     session_start, session_end, lifecycle, link, log}),
+                     session_start, session_end, lifecycle, link, log, rate_gate}),
       connect_flow({settings, policy, connections, sessions, client_ids, admission, session_opens,
-                    lifecycle, wire, random, probe, log}),
+                    lifecycle, wire, random, probe, log, rate_gate}),
       takeovers({connections, lifecycle, session_opens, session_end}),
       auth_flow({settings, lifecycle, wire, log, subscriptions, retained, long_fanouts, link,
                  timers, turn_time},
@@ -65,7 +66,7 @@ Front::Parts::Parts(const FrontSettings& its_settings,
       subscribe_replies({settings, connections, retained, long_fanouts, pending_retained, mailroom,
                          lifecycle, link, subscribe_order, wire, events}),
       subscribe_flow({settings, policy, subscriptions, retained, subscribe_replies, lifecycle, link,
-                      probe, log}),
+                      probe, log, throttle}),
       durable({settings, connections, delivery, ledger, fanout, lifecycle, link, shards, leases,
                subscribe_order, admission, wire}),
       publish_flow({settings, policy, fanout, retained, retained_quota, durable, shards,
@@ -100,6 +101,14 @@ void Front::Parts::take_own_batch(Instant now) {
   for (const ControlMail& own : mailroom.take_own()) {
     take_control(*this, own, now);
   }
+}
+
+bool Front::Parts::holds_metered(Connection& connection, const mqtt::Frame& frame, Instant now) {
+  if (throttle.holds(connection, frame) || holds(connection, frame, now)) {
+    return true;
+  }
+  throttle.passed(connection);
+  return false;
 }
 
 void Front::Parts::advance_fanouts(Instant now) {
@@ -178,6 +187,7 @@ void Front::Parts::take_mail(Instant now) {
 void Front::Parts::let_go(Connection& connection) {
   wire.drop_output(connection);
   retained_quota.forget(connection);
+  throttle.forget(connection);
   admission.forget(connection.id);
   if (connection.aliases != nullptr) {
     probe.aliases_changed(connection.aliases->bytes(), 0);

@@ -55,6 +55,16 @@ struct Front::Parts {
   }
   // Returns true if the packet must wait for a ResumeInput, because shards have to reply first.
   [[nodiscard]] bool holds(Connection& connection, const mqtt::Frame& frame, Instant now) {
+    // Large publishes are checked last: a publish that was let through must not be held again.
+    return holds_for_session(connection, frame, now) ||
+           retained_quota.holds(connection, frame, now) ||
+           large_publishes.holds(connection, frame, now);
+  }
+  // Does the same for a connection with a rate, whose packet may also wait for that.
+  [[nodiscard, gnu::cold, gnu::noinline]] bool holds_metered(Connection& connection,
+                                                             const mqtt::Frame& frame, Instant now);
+  [[nodiscard]] bool holds_for_session(Connection& connection, const mqtt::Frame& frame,
+                                       Instant now) {
     const SessionSlot* slot = connection.slot();
     if (slot == nullptr || slot->in_shard == nullptr) {
       return false;  // In a cluster every session has a shard.
@@ -93,7 +103,7 @@ struct Front::Parts {
            !connection.is_connector;
   }
 
-  FrontSettings settings;  // Only the bans, the revocations and the id of the node change.
+  FrontSettings settings;  // Only bans, revocations, rates and the id of the node change.
   access::Policy policy;   // Replaced as a whole; the parts below refer to this member.
   const Log log;
   Instant turn_time;  // Calls that can end a connection set it, for what an operator is told.
@@ -109,7 +119,9 @@ struct Front::Parts {
   ClientIds client_ids;
   Timers timers;
   Wire wire;
-  GatewayPort gateway_port{settings, connections, wire, probe};
+  Throttle throttle;
+  RateGate rate_gate{{settings, throttle, log}};
+  GatewayPort gateway_port{settings, connections, wire, probe, throttle};
   HeldLeases leases;
   RouteWait route_wait;
   Admission admission;

@@ -200,6 +200,7 @@ void Reload::apply(const config::Config& wanted, const config::LoadedFiles& file
   needs_.access.set_files(files.access, wanted.access);
   needs_.administration.set_tokens(files.tokens, wanted);
   needs_.connectors.configure(wanted);
+  needs_.access.set_rates(front::RatePlan::make(wanted.rates, wanted.flapping));
   tokens_ = files.tokens;
   users_ = files.access.users;
   rules_ = files.access.rules;

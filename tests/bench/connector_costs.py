@@ -76,8 +76,8 @@ def start_mosquitto(stack: Stack, in_flight: int, more: str = "") -> tuple[int, 
 
 
 def load(options: argparse.Namespace, **flags: object) -> dict[str, float]:
-    flags |= {"mode": "pubsub", "host": HOST, "protocol": 4, "qos": 1, "size": PAYLOAD_BYTES, "publishers": 10,
-              "subscribers": 10, "warmup": 0.5, "seconds": options.seconds}
+    flags = {"mode": "pubsub", "host": HOST, "protocol": 4, "qos": 1, "size": PAYLOAD_BYTES, "publishers": 10,
+             "subscribers": 10, "warmup": 0.5, "seconds": options.seconds} | flags
     words = [word for name, value in flags.items() for word in ("--" + name.replace("_", "-"), str(value))]
     generator = options.load or programs.find_own("godwit_load", pathlib.Path(program()))
     result = json.loads(subprocess.check_output([generator, *words]))

@@ -7,6 +7,7 @@
 #include <limits>
 #include <stdexcept>
 
+#include "broker/front/common/rates/rate_ledger.h"
 #include "tests/testkit/world_shards.h"
 
 namespace godwit::testkit {
@@ -26,6 +27,7 @@ FrontWorld::FrontWorld(const WorldOptions& options)
   };
   const auto policy = options.policy != nullptr ? options.policy : access::Policy::allow_all();
   shards_ = std::make_unique<WorldShards>(options.process, options.thread_count, now_);
+  const auto rate_ledger = std::make_shared<front::RateLedger>();
   const auto memory_use =
       options.thread_count > 1 ? std::make_shared<front::MemoryUse>(options.thread_count) : nullptr;
   for (std::uint16_t i = 0; i < options.thread_count; ++i) {
@@ -50,7 +52,9 @@ FrontWorld::FrontWorld(const WorldOptions& options)
                                         .logins = options.logins,
                                         .stages = {&clock_, options.spans, options.untraced_one_in},
                                         .client_events = options.client_events,
-                                        .memory_use = memory_use};
+                                        .memory_use = memory_use,
+                                        .rates = options.rates,
+                                        .rate_ledger = rate_ledger};
     Thread& thread = threads_[i];
     thread.front = std::make_unique<front::Front>(settings, policy, random_, *thread.metrics,
                                                   Log(log_sink), now_);

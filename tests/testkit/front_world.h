@@ -68,6 +68,7 @@ struct WorldOptions {
   session::SpanSink* spans = nullptr;  // This field and the next are those of front::StageSettings.
   std::uint32_t untraced_one_in = 0;
   bool client_events = false;
+  std::shared_ptr<const front::RatePlan> rates = nullptr;
 };
 
 class WorldShards;

@@ -5,6 +5,7 @@
 
 #include "broker/admin/agent/json_values.h"
 #include "broker/admin/agent/scans.h"
+#include "broker/front/common/rates/rate_ledger.h"
 #include "broker/front/connections/steering/directory.h"
 #include "broker/front/connections/steering/steering.h"
 #include "broker/front/packets/operator_publishes.h"
@@ -65,10 +66,11 @@ std::string Agent::answer(std::string_view question) {
       dispatch<LookQuestion, SteerQuestion, ConnectionsQuestion, BacklogsQuestion, TraceStart,
                TraceRead, StatusQuestion, RecordQuestion, ConfigurationQuestion, ReloadQuestion,
                LogLevelsQuestion, ContinueQuestion, ConnectorsQuestion, TrialQuestion,
-               OfShard<AddresseeQuestion>, OfShard<HoldingQuestion>, OfShard<MarkQuestion>,
-               OfShard<SessionsQuestion>, OfShard<SubscribersQuestion>, OfShard<GroupsQuestion>,
-               OfShard<WaitingQuestion>, OfShard<QueuesQuestion>, OfShard<UserQuestion>,
-               OfShard<TableQuestion>>(parse_as<Envelope>(question).value_or(Envelope()));
+               FlappingQuestion, OfShard<AddresseeQuestion>, OfShard<HoldingQuestion>,
+               OfShard<MarkQuestion>, OfShard<SessionsQuestion>, OfShard<SubscribersQuestion>,
+               OfShard<GroupsQuestion>, OfShard<WaitingQuestion>, OfShard<QueuesQuestion>,
+               OfShard<UserQuestion>, OfShard<TableQuestion>>(
+          parse_as<Envelope>(question).value_or(Envelope()));
   return text_of(json_of(body ? Envelope{.body = *std::move(body)}
                               : Envelope{std::string(body.error().kind.name), body.error().detail,
                                          body.error().kind.status}));
@@ -123,6 +125,22 @@ Outcome<SteerReply> Agent::reply_to(const SteerQuestion& question) {
     reply.effect =
         std::max(reply.effect, static_cast<std::uint8_t>(front.steering(turn).carry_out(order)));
   });
+  return after(visited, reply);
+}
+
+Outcome<FlappingReply> Agent::reply_to(const FlappingQuestion& question) {
+  std::shared_ptr<front::RateLedger> ledger;
+  const auto visited = visits_.fronts(
+      [&](front::Front& front, front::Turn& turn) { ledger = front.steering(turn).rate_ledger(); });
+  FlappingReply reply;
+  if (visited && ledger != nullptr) {
+    const Instant now = host_.now();
+    reply.has_lifted = question.lifts && ledger->lift(question.client_id, now);
+    for (const auto& [who, end] :
+         ledger->bans({question.client_id, question.user}, question.limit, now)) {
+      reply.items.push_back({who.first, who.second, session::whole_seconds(end - now)});
+    }
+  }
   return after(visited, reply);
 }
 

@@ -58,6 +58,7 @@ class Agent {
 
   [[nodiscard]] Outcome<LookReply> reply_to(const LookQuestion& question);
   [[nodiscard]] Outcome<SteerReply> reply_to(const SteerQuestion& question);
+  [[nodiscard]] Outcome<FlappingReply> reply_to(const FlappingQuestion& question);
   [[nodiscard]] Outcome<ConnectionsReply> reply_to(const ConnectionsQuestion& question);
   [[nodiscard]] Outcome<BacklogsReply> reply_to(const BacklogsQuestion& question);
   [[nodiscard]] Outcome<Nothing> reply_to(const TraceStart& question);

@@ -377,6 +377,30 @@ struct RecordQuestion {
 };
 GODWIT_FIELDS(RecordQuestion, key, value, user);
 
+struct FlappingFacts {
+  std::string client_id;
+  std::string user;
+  std::uint64_t expires_in_seconds = 0;
+  std::vector<std::string> nodes = {};
+};
+GODWIT_FIELDS(FlappingFacts, client_id, user, expires_in_seconds, nodes);
+
+struct FlappingReply {
+  std::vector<FlappingFacts> items;
+  bool has_lifted = false;
+};
+GODWIT_FIELDS(FlappingReply, items, has_lifted);
+
+// The node lists the bans for flapping that follow this client, or lifts those of its id.
+struct FlappingQuestion {
+  using Reply = FlappingReply;
+  std::string client_id = {};
+  std::string user = {};
+  std::uint32_t limit = 0;
+  bool lifts = false;
+};
+GODWIT_FIELDS(FlappingQuestion, client_id, user, limit, lifts);
+
 struct ConfigurationReply {
   std::string toml;
 };

@@ -37,8 +37,9 @@ std::vector<Route> joined(std::initializer_list<std::vector<Route>> lists) {
 std::span<const Route> routes() {
   static const std::vector<Route> kAll =
       joined({list_routes(), about_sessions(client_routes()), retained_routes(), message_routes(),
-              about_processes(trace_routes()), access_routes(), about_sessions(connector_routes()),
-              about_sessions(letter_routes()), about_processes(node_routes())});
+              about_processes(trace_routes()), access_routes(), about_processes(flapping_routes()),
+              about_sessions(connector_routes()), about_sessions(letter_routes()),
+              about_processes(node_routes())});
   return kAll;
 }
 

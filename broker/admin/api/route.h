@@ -78,6 +78,7 @@ struct Route {
 [[nodiscard]] std::vector<Route> node_routes();
 [[nodiscard]] std::vector<Route> connector_routes();
 [[nodiscard]] std::vector<Route> letter_routes();
+[[nodiscard]] std::vector<Route> flapping_routes();
 
 [[nodiscard]] std::vector<Route> joined(std::initializer_list<std::vector<Route>> lists);
 

@@ -31,6 +31,7 @@ constexpr std::array kNouns{
     Noun{"users", "List or change users"},
     Noun{"rules", "List or change access rules"},
     Noun{"bans", "Keep clients out, or let them in again"},
+    Noun{"flapping", "See who is banned for connecting too often, or lift such a ban"},
     Noun{"connectors", "Look at connectors, or define, pause, test or remove one"},
     Noun{"dead", "List dead letters, give them back to their sessions, or discard them"},
     Noun{"config", "Show or reload the configuration of running nodes"},

@@ -7,6 +7,7 @@
 
 #include "broker/config/address.h"
 #include "broker/config/checks/check_cluster.h"
+#include "broker/config/checks/check_rates.h"
 #include "broker/config/listener_kind.h"
 #include "broker/connector/checks.h"
 #include "broker/login/checks.h"
@@ -59,7 +60,7 @@ class ConfigChecker {
     }
     check_binds();
     check_tracing();
-    check_queues();
+    check_rates_and_queues(config_, origins_, problems_);
     check_connectors();
     if (config_.profile == Profile::kDevelopment) {
       check_development();
@@ -211,19 +212,6 @@ class ConfigChecker {
     }
     if (tracing.service_name.empty()) {
       report("tracing.service_name", 0, "must be a text in UTF-8 that is not empty");
-    }
-  }
-
-  void check_queues() {
-    constexpr std::size_t kBytesMin = 1'024;
-    for (std::size_t at = 0; at < config_.queues.size(); ++at) {
-      const front::QueueRule& rule = config_.queues[at];
-      if (rule.user.empty() && rule.client_id.empty()) {
-        report("queue.user", at, "is missing; name a user, a client_id or both");
-      }
-      if (rule.limits.bytes_max != 0 && rule.limits.bytes_max < kBytesMin) {
-        report("queue.bytes_max", at, "must be at least 1 KiB; write a unit, as in \"64 MiB\"");
-      }
     }
   }
 

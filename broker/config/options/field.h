@@ -44,6 +44,9 @@ inline constexpr std::string_view kChoices<TlsClientId>[] = {"any", "user"};
 template <>
 inline constexpr std::string_view kChoices<Durability>[] = {"quorum-fsync", "memory"};
 template <>
+inline constexpr std::string_view kChoices<front::RateScope>[] = {"client", "user", "address",
+                                                                  "all"};
+template <>
 inline constexpr std::string_view kChoices<NodeRole>[] = {"storage", "edge"};
 template <>
 inline constexpr std::string_view kChoices<DefaultThreads>[] = {"few", "auto"};

@@ -258,13 +258,25 @@ constexpr std::array kLimitRows = {
         .name = "queue.user",
         .type = OptionType::kText,
         .help = "The user name, or a prefix if it ends in `*`. Empty: any client.",
-        .field = OPTION_FIELD(config.queues.at(instance).user),
+        .field = OPTION_FIELD(config.queues.at(instance).selector.user),
     },
     Option{
         .name = "queue.client_id",
         .type = OptionType::kText,
-        .help = "The client id, in the same way. If both names are given, both must match.",
-        .field = OPTION_FIELD(config.queues.at(instance).client_id),
+        .help = "The client id, in the same way. All selectors that are given must match.",
+        .field = OPTION_FIELD(config.queues.at(instance).selector.client_id),
+    },
+    Option{
+        .name = "queue.role",
+        .type = OptionType::kText,
+        .help = "A role that an authenticator has given the client.",
+        .field = OPTION_FIELD(config.queues.at(instance).selector.role),
+    },
+    Option{
+        .name = "queue.listener",
+        .type = OptionType::kText,
+        .help = "The name of a listener.",
+        .field = OPTION_FIELD(config.queues.at(instance).selector.listener),
     },
     Option{
         .name = "queue.messages_max",
@@ -298,8 +310,139 @@ constexpr std::array kLimitRows = {
     },
 };
 
+constexpr std::int64_t kRateBytesMax = std::int64_t{1} << 30U;
+
+constexpr std::array kRateRows = all_reloadable(std::array{
+    Option{
+        .name = "rate.user",
+        .type = OptionType::kText,
+        .help = "The user name, or a prefix if it ends in `*`. Empty: any client.",
+        .field = OPTION_FIELD(config.rates.at(instance).selector.user),
+    },
+    Option{
+        .name = "rate.client_id",
+        .type = OptionType::kText,
+        .help = "The client id, in the same way. All selectors that are given must match.",
+        .field = OPTION_FIELD(config.rates.at(instance).selector.client_id),
+    },
+    Option{
+        .name = "rate.role",
+        .type = OptionType::kText,
+        .help = "A role that an authenticator has given the client.",
+        .field = OPTION_FIELD(config.rates.at(instance).selector.role),
+    },
+    Option{
+        .name = "rate.listener",
+        .type = OptionType::kText,
+        .help = "The name of a listener.",
+        .field = OPTION_FIELD(config.rates.at(instance).selector.listener),
+    },
+    Option{
+        .name = "rate.address",
+        .type = OptionType::kText,
+        .help = "An IP address, or a range such as `10.0.0.0/8`.",
+        .field = OPTION_FIELD(config.rates.at(instance).address),
+    },
+    Option{
+        .name = "rate.per",
+        .type = OptionType::kChoice,
+        .choices = "client user address all",
+        .help = "Which clients of this table share messages, bytes and connections at a node.",
+        .field = OPTION_FIELD(config.rates.at(instance).per),
+    },
+    Option{
+        .name = "rate.messages_per_second",
+        .type = OptionType::kInteger,
+        .min = 0,
+        .max = 10'000'000,
+        .help = "A client that publishes more is read more slowly. 0: no limit.",
+        .field = OPTION_FIELD(config.rates.at(instance).messages.per_second),
+    },
+    Option{
+        .name = "rate.messages_burst",
+        .type = OptionType::kInteger,
+        .min = 0,
+        .max = 10'000'000,
+        .help = "Messages that pass at once after a pause. 0: those of one second.",
+        .field = OPTION_FIELD(config.rates.at(instance).messages.burst),
+    },
+    Option{
+        .name = "rate.bytes_per_second",
+        .type = OptionType::kBytes,
+        .min = 0,
+        .max = kRateBytesMax,
+        .help = "The same for the bytes of PUBLISH packets. 0: no limit.",
+        .field = OPTION_FIELD(config.rates.at(instance).bytes.per_second),
+    },
+    Option{
+        .name = "rate.bytes_burst",
+        .type = OptionType::kBytes,
+        .min = 0,
+        .max = kRateBytesMax,
+        .help = "Bytes that pass at once after a pause. 0: those of one second.",
+        .field = OPTION_FIELD(config.rates.at(instance).bytes.burst),
+    },
+    Option{
+        .name = "rate.connects_per_second",
+        .type = OptionType::kInteger,
+        .min = 0,
+        .max = 10'000'000,
+        .help = "Logins of each address at each listener; more are refused (0x9F). 0: no limit.",
+        .field = OPTION_FIELD(config.rates.at(instance).connects.per_second),
+    },
+    Option{
+        .name = "rate.connects_burst",
+        .type = OptionType::kInteger,
+        .min = 0,
+        .max = 10'000'000,
+        .help = "Logins that pass at once after a pause. 0: those of one second.",
+        .field = OPTION_FIELD(config.rates.at(instance).connects.burst),
+    },
+    Option{
+        .name = "rate.connections_max",
+        .type = OptionType::kInteger,
+        .min = 0,
+        .max = 10'000'000,
+        .help = "Connected clients; more are refused (0x97). It needs `per`. 0: no limit.",
+        .field = OPTION_FIELD(config.rates.at(instance).connections_max),
+    },
+    Option{
+        .name = "rate.subscriptions_max",
+        .type = OptionType::kInteger,
+        .min = 0,
+        .max = 10'000'000,
+        .help = "Subscriptions of each session, within limits.subscriptions_max. 0: that limit.",
+        .field = OPTION_FIELD(config.rates.at(instance).subscriptions_max),
+    },
+    Option{
+        .name = "flapping.connects_max",
+        .type = OptionType::kInteger,
+        .min = 0,
+        .max = 10'000'000,
+        .help = "A client that connects more often within the window is banned. 0: nobody is.",
+        .field = OPTION_FIELD(config.flapping.connects_max),
+    },
+    Option{
+        .name = "flapping.window_seconds",
+        .type = OptionType::kSeconds,
+        .min = 1,
+        .max = 86'400,
+        .help = "The time in which connections are counted, from the first on.",
+        .field = OPTION_FIELD(config.flapping.window),
+    },
+    Option{
+        .name = "flapping.ban_seconds",
+        .type = OptionType::kSeconds,
+        .min = 1,
+        .max = 86'400,
+        .help = "How long the ban lasts.",
+        .field = OPTION_FIELD(config.flapping.ban),
+    },
+});
+
 }  // namespace
 
 std::span<const Option> limit_option_rows() { return kLimitRows; }
+std::span<const Option> rate_option_rows() { return kRateRows; }
 
 }  // namespace godwit::config

@@ -105,10 +105,18 @@ constexpr std::array kSections = {
     Section{.name = "limits",
             .help = "Everything has a bound; what happens beyond it is in `limits.md`."},
     Section{.name = "queue",
-            .help = "Other queue limits for a user or client id, `[[queue]]` for each. The first "
+            .help = "Other queue limits for some clients, `[[queue]]` for each. The first "
                     "table that matches applies: see `limits.md`.",
             .resize = [](Config& config, std::size_t count) { config.queues.resize(count); },
             .size = [](const Config& config) { return config.queues.size(); }},
+    Section{.name = "rate",
+            .help =
+                "Rates and quotas at each node, `[[rate]]` for each. The first table that matches "
+                "applies: see `docs/identity/rates.md`. A reload may add and remove tables.",
+            .resize = [](Config& config, std::size_t count) { config.rates.resize(count); },
+            .size = [](const Config& config) { return config.rates.size(); },
+            .reloadable = true},
+    Section{.name = "flapping", .help = "A timed ban of clients that connect too often."},
     Section{.name = "connector",
             .help = "Carries messages to or from another server, `[[connector]]` for each: see "
                     "`docs/connectors/README.md`. A reload may add and remove tables.",
@@ -136,7 +144,7 @@ const std::vector<Option>& all_options() {
     std::vector<Option> all;
     for (const std::span<const Option> rows :
          {general_option_rows(), listener_option_rows(), gateway_option_rows(),
-          storage_option_rows(), cluster_option_rows(), limit_option_rows(),
+          storage_option_rows(), cluster_option_rows(), limit_option_rows(), rate_option_rows(),
           connector_option_rows(), listener_name_rows(), authenticator_option_rows()}) {
       all.insert(all.end(), rows.begin(), rows.end());
     }

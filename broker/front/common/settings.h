@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -25,6 +26,9 @@
 #include "broker/session/tracing/spans.h"
 
 namespace godwit::front {
+
+class RateLedger;
+class RatePlan;
 
 // These limits keep a turn short, so that no client starves the others on its thread.
 struct TurnLimits {
@@ -136,6 +140,14 @@ struct FrontSettings {
   std::uint64_t (*milliseconds_since_1970)() = [] { return std::uint64_t{0}; };
   // All fronts of a node have the same object. Without it, a front is held to its share.
   std::shared_ptr<MemoryUse> memory_use = nullptr;
+  std::shared_ptr<const RatePlan> rates = nullptr;  // It is null if nothing is limited.
+  // All fronts of a node have the same object. `rates` needs it.
+  std::shared_ptr<RateLedger> rate_ledger = nullptr;
+  std::vector<std::string> listener_names = {};
+
+  [[nodiscard]] std::string_view listener_name(std::uint16_t number) const {
+    return number < listener_names.size() ? listener_names[number] : std::string_view();
+  }
 
   // Returns true if a front that uses this much memory exceeds an eighth of its share of the
   // budget, and all fronts together exceed the budget. docs/internals/overload.md has the resulting

@@ -76,6 +76,10 @@ void ConnectFlow::connect(Connection& connection, const mqtt::Frame& frame, Inst
   if (is_banned(connection, packet->client_id, {}, now)) {
     return;
   }
+  if (const auto over = needs_.rate_gate.before_login(connection, now)) {
+    needs_.lifecycle.refuse(connection, packet->client_id, over->reason, over->explanation);
+    return;
+  }
   if (!needs_.admission.has_room_for(packet->keep_alive_seconds, now)) {
     needs_.lifecycle.refuse(connection, packet->client_id, ReasonCode::kServerBusy, kTooManyWait);
     return;
@@ -231,6 +235,11 @@ void ConnectFlow::ask_owner(Connection& connection, std::unique_ptr<PendingConne
       !needs_.settings.logins->can_log_in({user, false})) {
     needs_.lifecycle.refuse(connection, connect->key.client_id.view(),
                             ReasonCode::kBadUserNameOrPassword);
+    return;
+  }
+  if (const auto over = needs_.rate_gate.after_login(connection, *connect, now)) {
+    needs_.lifecycle.refuse(connection, connect->key.client_id.view(), over->reason,
+                            over->explanation);
     return;
   }
   const auto answer = needs_.client_ids.request(connect->key, connection.id);

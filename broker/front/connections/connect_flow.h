@@ -33,6 +33,7 @@ class ConnectFlow {
     Random& random;
     FrontProbe& probe;
     const Log& log;
+    RateGate rate_gate;
   };
   explicit ConnectFlow(const Needs& needs) : needs_(needs) {}
 

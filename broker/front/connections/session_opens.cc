@@ -12,11 +12,12 @@ using mqtt::ReasonCode;
 
 namespace {
 
-QueueLimits queue_for(const PendingConnect& connect, const FrontSettings& settings) {
-  return connect.own_queue
-             ? *connect.own_queue
-             : queue_limits_of(connect.principal.user_name.view(), connect.key.client_id.view(),
-                               settings.queue_rules, settings.limits);
+QueueLimits queue_for(const Connection& connection, const PendingConnect& connect,
+                      const FrontSettings& settings) {
+  return connect.own_queue ? *connect.own_queue
+                           : queue_limits_of({connect.principal, connect.key.client_id.view(),
+                                              settings.listener_name(connection.listener)},
+                                             settings.queue_rules, settings.limits);
 }
 
 records::QueueChoices choices_for(const PendingConnect& connect, const QueueLimits& queue) {
@@ -59,7 +60,8 @@ void SessionOpens::ask_shard(Connection& connection) {
   const std::unique_ptr<PendingConnect>& connect = std::get<AwaitShard>(connection.state).connect;
   const session::SessionLimits& limits = needs_.settings.limits;
   const records::ConnectionNumber number = number_of(needs_.settings.self, connection.id);
-  const QueueLimits queue = queue_for(*connect, needs_.settings);
+  const QueueLimits queue = queue_for(connection, *connect, needs_.settings);
+  connection.queue_refuses = queue.refuses;
   records::Open open{.tenant = connect->key.tenant,
                      .client_id = std::string(connect->key.client_id.view()),
                      .user_name = std::string(connect->principal.user_name.view()),
@@ -114,7 +116,7 @@ void SessionOpens::opened(ShardId shard, const records::Opened& opened, Instant 
     needs_.lifecycle.take_over(*other);
   }
   if (!opened.is_counted &&
-      choices_for(*connect, queue_for(*connect, needs_.settings)).is_counted) {
+      choices_for(*connect, queue_for(*connection, *connect, needs_.settings)).is_counted) {
     needs_.log.client_event(LogLevel::kWarn, "queue_rule_ignored",
                             {{"client", connect->key.client_id},
                              {"detail", "when_full and dead_letters need feature level 3"}});
@@ -144,6 +146,7 @@ void SessionOpens::opened(ShardId shard, const records::Opened& opened, Instant 
   const std::uint64_t epoch = needs_.client_ids.end_open(connect->key);
   SessionSlot& slot = needs_.session_start.make_session(*connect, epoch, std::move(in_shard));
   needs_.session_start.take_subscriptions(slot, opened.subscriptions);
+  needs_.rate_gate.connected(*connection, *connect, now);
   const bool is_told = opened.session_present && !planted(Mutant::kSessionNeverPresent);
   needs_.session_start.begin(*connection, *connect, slot, is_told, now);
 }

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "broker/front/connections/admission/admission.h"
+#include "broker/front/connections/admission/rate_gate.h"
 #include "broker/front/connections/session_on_demand.h"
 #include "broker/front/connections/session_start.h"
 
@@ -33,6 +34,7 @@ class SessionOpens {
     Lifecycle& lifecycle;
     ShardLink& link;
     const Log& log;
+    RateGate rate_gate;
   };
   explicit SessionOpens(const Needs& needs) : needs_(needs) {}
 

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "broker/front/common/settings.h"
+#include "broker/front/delivery/throttle.h"
 #include "broker/front/delivery/wire.h"
 #include "broker/front/state/session_table.h"
 
@@ -18,8 +19,12 @@ namespace godwit::front {
 class GatewayPort {
  public:
   GatewayPort(const FrontSettings& settings, ConnectionTable& connections, Wire& wire,
-              FrontProbe& probe)
-      : settings_(settings), connections_(connections), wire_(wire), probe_(probe) {}
+              FrontProbe& probe, Throttle& throttle)
+      : settings_(settings),
+        connections_(connections),
+        wire_(wire),
+        probe_(probe),
+        throttle_(throttle) {}
 
   [[nodiscard]] const FrontSettings& settings() const { return settings_; }
   [[nodiscard]] const Connection& at(ConnectionIndex index) const { return connections_.at(index); }
@@ -45,6 +50,11 @@ class GatewayPort {
     const SessionSlot* slot = at(client).slot();
     return slot != nullptr && slot->retained_reads == nullptr && !at(client).silenced &&
            at(client).write_buffer.empty();
+  }
+
+  // Throttle::charge_request describes this call.
+  [[nodiscard]] std::uint32_t charge(ConnectionIndex client, std::size_t bytes, Instant now) {
+    return throttle_.charge_request(client, bytes, now);
   }
 
   // Counts a message that the gateway has held for this client, and does not deliver.
@@ -74,6 +84,7 @@ class GatewayPort {
   ConnectionTable& connections_;
   Wire& wire_;
   FrontProbe& probe_;
+  Throttle& throttle_;
   std::uint32_t access_version_ = 0;
 };
 

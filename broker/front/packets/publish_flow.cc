@@ -262,9 +262,7 @@ bool PublishFlow::is_too_much_for_disk(const mqtt::Publish& publish) const {
   // A 3.x client resends before it acknowledges anything. If that closed each of its connections,
   // it could never drain a full queue of its own.
   if (is_resent && !mqtt::is_v5(connection.version) && !is_too_much_for_disk(publish) &&
-      queue_limits_of(slot.session.principal.user_name.view(), slot.session.key.client_id.view(),
-                      needs_.settings.queue_rules, needs_.settings.limits)
-          .refuses) {
+      connection.queue_refuses) {
     return false;
   }
   refuse(connection, publish, ReasonCode::kQuotaExceeded, true);

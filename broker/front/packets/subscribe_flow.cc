@@ -38,10 +38,7 @@ bool needs_all_topics(const SessionSlot& slot, const mqtt::FilterRequest& reques
   if (request.filter.is_shared()) {
     return settings.shards.is_clustered;
   }
-  return request.options.qos != mqtt::Qos::kAtMostOnce &&
-         queue_limits_of(slot.session.principal.user_name.view(), slot.session.key.client_id.view(),
-                         settings.queue_rules, settings.limits)
-             .refuses;
+  return request.options.qos != mqtt::Qos::kAtMostOnce && slot.connection->queue_refuses;
 }
 
 }  // namespace
@@ -114,6 +111,11 @@ mqtt::ReasonCode SubscribeFlow::subscribe_one(SessionSlot& slot, const mqtt::Fil
                        (slot.is_durable() && !needs_.link.has_room());
   if (is_full && !slot.connection->is_connector &&
       !needs_.subscriptions.contains(slot, request.filter)) {
+    return ReasonCode::kQuotaExceeded;
+  }
+  if (needs_.throttle.has_all_subscriptions(*slot.connection, held) &&
+      !needs_.subscriptions.contains(slot, request.filter)) {
+    needs_.throttle.note_refusal(*slot.connection, RateLimit::kSubscriptions);
     return ReasonCode::kQuotaExceeded;
   }
   const bool is_new = needs_.subscriptions.add(slot, request, subscribed.identifier, allowed);

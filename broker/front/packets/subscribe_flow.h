@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "broker/front/delivery/throttle.h"
 #include "broker/front/packets/subscribe_replies.h"
 
 namespace godwit::front {
@@ -23,6 +24,7 @@ class SubscribeFlow {
     ShardLink& link;
     FrontProbe& probe;
     const Log& log;
+    Throttle& throttle;
   };
   explicit SubscribeFlow(const Needs& needs) : needs_(needs) {}
 

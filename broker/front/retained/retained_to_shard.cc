@@ -93,7 +93,8 @@ bool Retained::is_slice_full(const SessionSlot& slot) const {
     return false;
   }
   const QueueLimits queue =
-      queue_limits_of(slot.session.principal.user_name.view(), slot.session.key.client_id.view(),
+      queue_limits_of({slot.session.principal, slot.session.key.client_id.view(),
+                       settings_->listener_name(slot.connection->listener)},
                       settings_->queue_rules, settings_->limits);
   return for_shard_.size() >= std::min(kQueueSliceBytes, queue.bytes_max / 2) ||
          for_shard_count_ >= queue.messages_max / 2;

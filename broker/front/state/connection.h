@@ -116,7 +116,10 @@ struct Connection {
   bool waits_for_shards = false;
   // Input is paused because too many retained QoS 0 bytes are not stored yet
   // (shards/shard_publisher.h).
-  bool waits_for_retained = false;
+  bool waits_for_retained : 1 = false;
+  bool waits_for_rate : 1 = false;  // Input is paused until a publish is due (delivery/throttle.h).
+  bool is_metered : 1 = false;      // Each publish has to pass the throttle.
+  bool queue_refuses : 1 = false;   // The session was opened with QueueLimits::refuses.
   // Nothing more is sent: the client has sent DISCONNECT (MQTT-3.14.4-1), or another connection
   // owns the session (P-9).
   bool silenced = false;
@@ -158,8 +161,8 @@ struct Connection {
   }
   // Returns true if the broker has paused the input. The keep alive does not expire meanwhile.
   [[nodiscard]] bool is_held_back() const {
-    return fanning_out || waits_for_shards || waits_for_retained || is_suspended ||
-           waits_for_disk();
+    return waits_for_retained || waits_for_rate || fanning_out || waits_for_shards ||
+           is_suspended || waits_for_disk();
   }
   // Returns the session, or null if the connection is not open.
   [[nodiscard]] SessionSlot* slot() const {

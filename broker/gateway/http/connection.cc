@@ -236,7 +236,8 @@ void Connection::refuse(const Problem& problem) {
     return end_request(false);
   }
   const unsigned status = kProblems[problem.kind].status;
-  std::string_view fields = problem.is_passing() ? "Retry-After: 1\r\n" : "";
+  std::string fields =
+      problem.is_passing() ? "Retry-After: " + std::to_string(problem.retry_seconds) + "\r\n" : "";
   if (status == 401) {
     // Basic would make the browser ask for a password, behind the back of the script.
     fields = request_->is_from_script

@@ -27,6 +27,8 @@ Problem problem_of(mqtt::ReasonCode reason) {
       return {Problem::kQueueInUse};
     case kPacketTooLarge:
       return {Problem::kTooLarge};
+    case kConnectionRateExceeded:
+      return {Problem::kQuotaExceeded, "The address logs in too often."};
     case kQuotaExceeded:
       return {Problem::kQuotaExceeded};
     case kUnspecifiedError:

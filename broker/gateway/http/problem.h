@@ -38,6 +38,7 @@ struct Problem {
   };
   Kind kind;
   std::string detail = {};  // If it is empty, the sentence of the kind applies.
+  std::uint32_t retry_seconds = 1;
 
   // Returns whether the same request may succeed in a moment.
   [[nodiscard]] bool is_passing() const { return kind == kQuotaExceeded || kind == kUnavailable; }

@@ -133,6 +133,9 @@ void Channel::lost() {
 }
 
 void Channel::sweep() {
+  if (is_closing() && is_slowed()) {
+    closed_by_ = now() + Limits::kFarewell;
+  }
   if (now() >= closed_by_) {
     end();
   }

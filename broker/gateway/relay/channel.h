@@ -29,6 +29,7 @@ class Channel final : public gateway::LocalConnection {
   // Ends the channel at once.
   void end();
   [[nodiscard]] std::size_t held_bytes() const { return input_.size(); }
+  [[nodiscard]] bool is_slowed() const { return gateway_port().at(index()).waits_for_rate; }
 
   void receive(front::Front& front, front::Turn& turn) override;
   void lost() override;

@@ -53,6 +53,13 @@ void Peer::socket_ended() {
   ends_by_ = context_.clients.now() + Limits::kFarewell;
 }
 
+void Peer::stay_if_slowed() {
+  if (!socket_ &&
+      std::ranges::any_of(channels_, [](const auto& one) { return one.second->is_slowed(); })) {
+    ends_by_ = context_.clients.now() + Limits::kFarewell;
+  }
+}
+
 Result<void, Violation> Peer::take(const Frame& frame) {
   if (is_forgotten_) {
     return fail(Violation("a frame for a peer that it has forgotten"));

@@ -40,6 +40,8 @@ class Peer {
   [[nodiscard]] const std::string& address() const { return address_; }
   [[nodiscard]] Instant came_at() const { return came_at_; }
   [[nodiscard]] Instant ends_by() const { return ends_by_; }
+  // Postpones the end of a peer that has gone, while its messages still wait for its rate.
+  void stay_if_slowed();
 
  private:
   [[nodiscard]] Result<void, Violation> open(ChannelId channel);

@@ -329,7 +329,8 @@ void Relay::sweep() {
     }
   }
   for (auto next = peers_.begin(); next != peers_.end();) {
-    const auto& [id, peer] = *next++;
+    auto& [id, peer] = *next++;
+    peer.stay_if_slowed();
     if (now() >= peer.ends_by()) {
       remove(id);
     } else if (now() >= peer.came_at() + Limits::kLogin && context_.strangers.contains(id)) {

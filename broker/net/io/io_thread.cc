@@ -208,6 +208,9 @@ void IoThread::handle_readable(ConnectionIndex index, bool hung_up, front::Turn&
     // The input resumes within a few turns, which do not sleep. A hang-up is handled only then.
   } else if (!stream_full && needs_.front.waits_outside(needs_.front.at(index).id)) {
     watch_login(index, hung_up, turn);
+  } else if (hung_up && needs_.front.at(index).is_metered &&
+             needs_.front.at(index).is_held_back()) {
+    sockets_.set_muted(index, true);  // What the peer has sent is still read, at its rate.
   } else if (hung_up) {
     closer_.failed(index);
   } else {

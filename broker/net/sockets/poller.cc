@@ -27,6 +27,9 @@ constexpr std::uint32_t bits_of(Interest interest) {
   if ((value & static_cast<std::uint8_t>(Interest::kWrite)) != 0) {
     bits |= EPOLLOUT;
   }
+  if ((value & static_cast<std::uint8_t>(Interest::kMuted)) != 0) {
+    bits |= EPOLLET;
+  }
   return bits;
 }
 
@@ -51,7 +54,7 @@ int milliseconds(Duration timeout) {
 
 }  // namespace
 
-// Only the bell and the alarm are edge-triggered. Each write and each expiry wakes the thread once,
+// The bell and the alarm are edge-triggered. Each write and each expiry wakes the thread once,
 // and they never need to be read, which saves a system call per hand-over. (Their counters go up to
 // 2^64 - 2.)
 class Poller::Bell final : public Waker {

@@ -19,7 +19,8 @@
 namespace godwit::net {
 
 // The events that a descriptor waits for. A hang-up is always reported.
-enum class Interest : std::uint8_t { kNone = 0, kRead = 1, kWrite = 2, kReadWrite = 3 };
+// With kMuted, a hang-up is reported once, and not in every wait.
+enum class Interest : std::uint8_t { kNone = 0, kRead = 1, kWrite = 2, kReadWrite = 3, kMuted = 4 };
 
 class Poller {
  public:

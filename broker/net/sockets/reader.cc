@@ -183,6 +183,7 @@ void Reader::show_rest(ConnectionIndex index, front::Turn& turn) {
 }
 
 void Reader::resume(ConnectionIndex index, front::Turn& turn) {
+  needs_.sockets.set_muted(index, false);
   Rest& rest = needs_.sockets.at(index).rest;
   if (needs_.front.wants_input(index) && !rest.empty()) {
     rest.used(needs_.front.receive(index, rest.view(), turn));

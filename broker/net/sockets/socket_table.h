@@ -75,6 +75,7 @@ class SocketTable {
   // Only these functions change the poller's interest; they call the poller only for a real change.
   void set_reading(front::ConnectionIndex index, bool on) { set(index, Interest::kRead, on); }
   void set_writing(front::ConnectionIndex index, bool on) { set(index, Interest::kWrite, on); }
+  void set_muted(front::ConnectionIndex index, bool on) { set(index, Interest::kMuted, on); }
   [[nodiscard]] bool waits_to_write(front::ConnectionIndex index) const;
 
   // Closes the socket, drops its buffered bytes, and frees the slot.

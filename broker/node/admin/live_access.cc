@@ -179,6 +179,11 @@ void LiveAccess::set_incomplete(bool is_incomplete) {
   });
 }
 
+void LiveAccess::set_rates(const std::shared_ptr<const front::RatePlan>& rates) {
+  on_fronts(
+      {[rates](front::Front& front, front::Turn& turn) { front.steering(turn).set_rates(rates); }});
+}
+
 void LiveAccess::after_fronts(std::function<void()> then) {
   const auto left = std::make_shared<std::atomic<std::size_t>>(fronts_.size());
   on_fronts({[this, left, next = std::move(then)](front::Front&, front::Turn&) {

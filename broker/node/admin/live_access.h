@@ -43,6 +43,7 @@ class LiveAccess final : public front::OwnRecords {
   // While records may be missing, the shards led here queue every message and take no user for
   // gone. Otherwise they would drop what a missing rule allows, and the sessions of missing users.
   void set_incomplete(bool is_incomplete);
+  void set_rates(const std::shared_ptr<const front::RatePlan>& rates);
 
  private:
   // New rules make fronts and shards check every subscription, and new bans every connection. So

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/os/clocks.h"
+#include "broker/front/common/rates/rate_ledger.h"
 #include "broker/node/listeners/gateway_settings.h"
 #include "broker/node/listeners/listeners.h"
 
@@ -42,6 +43,9 @@ front::FrontSettings front_settings(const config::Config& config, const HashKey&
       config.mqtt.shared_subscriptions == config::SharedSubscriptions::kLocalFirst;
   settings.retained = config.limits.retained;
   settings.queue_rules = config.queues;
+  settings.rates = front::RatePlan::make(config.rates, config.flapping);
+  settings.rate_ledger = std::make_shared<front::RateLedger>();
+  settings.listener_names = config::listener_names(config.listeners);
   settings.client_events = config.mqtt.client_events;
   settings.milliseconds_since_1970 = [] { return os::SystemWallClock().milliseconds_since_1970(); };
   settings.memory_budget_bytes = config.limits.memory_budget_bytes;

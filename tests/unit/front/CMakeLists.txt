@@ -12,7 +12,7 @@ add_room_test(front LABELS pure
           retained_read_test.cc retained_reads_bound_test.cc retained_resume_test.cc
           retained_test.cc session_test.cc shard_publisher_test.cc shared_handover_test.cc
           shared_rights_test.cc shared_simulation_test.cc shared_subscription_test.cc
-          shared_spread_test.cc
+          shared_spread_test.cc rate_ledger_test.cc rates_test.cc
           simulated_client.cc simulated_client_packets.cc simulation_test.cc steady_path_test.cc
           stop_test.cc subscribe_order_test.cc subscribe_test.cc subscription_identifier_test.cc
           takeover_test.cc threads_test.cc topic_alias_test.cc turn_test.cc v311_test.cc

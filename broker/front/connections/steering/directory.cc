@@ -28,6 +28,9 @@ std::optional<std::string> what_input_waits_for(const Connection& connection) {
   if (connection.waits_for_disk() || connection.waits_for_retained) {
     return "its earlier messages to be stored";
   }
+  if (connection.waits_for_rate) {
+    return "its rate to allow the next message";
+  }
   if (connection.fanning_out) {
     return "its last message to reach all subscribers";
   }

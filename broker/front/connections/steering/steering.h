@@ -62,6 +62,13 @@ class Steering {
   void set_revoked(std::size_t listener,
                    std::shared_ptr<const access::RevokedCertificates> revoked);
   [[nodiscard]] std::uint32_t connection_slots() const { return needs_.connections.slots(); }
+  // Replaces the rates, which may be null. Connected clients get their new tables in this turn.
+  void set_rates(std::shared_ptr<const RatePlan> rates) {
+    needs_.settings.rates = std::move(rates);
+  }
+  [[nodiscard]] std::shared_ptr<RateLedger> rate_ledger() const {
+    return needs_.settings.rate_ledger;
+  }
   // Each of the two is null if none runs.
   void set_traces(std::shared_ptr<const session::Traces> traces,
                   std::shared_ptr<const session::Traces> watches) {

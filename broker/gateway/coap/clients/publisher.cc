@@ -70,6 +70,13 @@ void Publisher::take(Ticket ticket, const mqtt::Publish* message) {
 }
 
 void Publisher::publish(Ticket ticket, const mqtt::Publish& message) {
+  const std::size_t bytes =
+      message.topic.text().size() + message.properties.raw().size() + message.payload.size();
+  if (const std::uint32_t seconds = gateway_port().charge(index(), bytes, now())) {
+    go_on();
+    return ticket.refuse(
+        {Problem::kQuotaExceeded, "The client publishes faster than its rate.", seconds});
+  }
   const auto id = protocol().publish({message.topic, message.payload, message.properties,
                                       message.message_expiry_interval, message.qos, message.retain},
                                      now());

@@ -22,6 +22,8 @@ Problem problem_of(mqtt::ReasonCode reason) {
       return {Problem::kTakenOver};
     case kPacketTooLarge:
       return {Problem::kTooLarge};
+    case kConnectionRateExceeded:
+      return {Problem::kQuotaExceeded, "The address logs in too often."};
     case kQuotaExceeded:
       return {Problem::kQuotaExceeded};
     default:

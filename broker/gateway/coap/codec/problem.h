@@ -36,6 +36,7 @@ struct Problem {
 
   Kind kind;
   std::string detail = {};  // It replaces the sentence of the kind.
+  std::uint32_t retry_seconds = 1;
 };
 
 struct ProblemRow {

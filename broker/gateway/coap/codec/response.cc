@@ -11,7 +11,7 @@ Response response_of(const Problem& problem) {
   Response response{.code = row.code(),
                     .payload = as_bytes(problem.detail.empty() ? row.sentence : problem.detail)};
   if (row.number == 503 || row.number == 429) {
-    response.max_age_seconds = 1;  // The device may then try again.
+    response.max_age_seconds = problem.retry_seconds;  // The device may then try again.
   }
   return response;
 }

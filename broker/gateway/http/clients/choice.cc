@@ -86,6 +86,9 @@ class KeyRelay final : public DoorClient {
   using DoorClient::DoorClient;
 
   void serve(Connection& connection) override {
+    if (!charge_or_refuse(connection)) {
+      return;
+    }
     if (!takes_one_more_key(context())) {
       return connection.refuse(
           {Problem::kQuotaExceeded,

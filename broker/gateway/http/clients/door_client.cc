@@ -16,6 +16,17 @@ void DoorClient::subscribe_or_end(std::span<const std::string> filters,
   }
 }
 
+bool DoorClient::charge_or_refuse(Connection& caller) {
+  const Request& request = caller.request();
+  const std::size_t bytes =
+      request.call.name.size() + request.call.properties.size() + request.body.text().size();
+  const std::uint32_t seconds = gateway_port().charge(index(), bytes, now());
+  if (seconds != 0) {
+    caller.refuse({Problem::kQuotaExceeded, "The client publishes faster than its rate.", seconds});
+  }
+  return seconds == 0;
+}
+
 void DoorClient::end(const Problem& problem) {
   disconnect();
   while (!callers.empty()) {

@@ -18,6 +18,8 @@ class DoorClient : public gateway::LocalClient, public Responder {
   void left(Connection& caller) override;
 
  protected:
+  // Pays for a publish. Returns false if it is over the rate, and has been refused.
+  [[nodiscard]] bool charge_or_refuse(Connection& caller);
   void subscribe_or_end(std::span<const std::string> filters, mqtt::SubscriptionOptions options);
   // Disconnects, and refuses all requests.
   void end(const Problem& problem);

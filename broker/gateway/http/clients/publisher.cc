@@ -39,6 +39,10 @@ void Publisher::serve(Connection& caller) {
     return caller.refuse(
         {Problem::kNotOffered, "Idempotency-Key needs sessions that are kept for 10 minutes."});
   }
+  // A request with a key has paid before its session was made.
+  if (request.call.idempotency_key.empty() && !charge_or_refuse(caller)) {
+    return;
+  }
   waiting_.push_back(&caller);
   go_on();
 }
