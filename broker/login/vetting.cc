@@ -63,7 +63,8 @@ Result<access::AuthenticationResult> admit(const Definition& definition, const A
   if (moment.is_local_user) {
     return fail(Error{"the user name belongs to a user of the password file or the store"});
   }
-  if (definition.client_id == "user" && credentials.client_id != accepted.user_name) {
+  if (definition.client_id == "user" && !credentials.origin.is_local &&
+      credentials.client_id != accepted.user_name) {
     return fail(Error{"the client id differs from the user name"});
   }
   if (accepted.has_ended(moment.milliseconds_since_1970)) {

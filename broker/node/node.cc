@@ -103,7 +103,11 @@ Node::Node(config::Loaded loaded, const Needs& needs, std::unique_ptr<ShardStore
               .clock = needs.clock,
               .log = access_log_,
               .is_local_user =
-                  [this](auto name) { return logins_.authenticators()->passwords.knows(name); },
+                  [this](auto name) {
+                    // A removed user keeps its name, so that no authenticator lets it in again.
+                    return logins_.authenticators()->passwords.knows(name) ||
+                           access_.state()->stored.users().find(name).has_value();
+                  },
               .can_store_grants = [this] { return shards_->cluster().has_scale_level(); },
               .listener_names = config::listener_names(config_.listeners),
               .directory = config_.has_disk() ? config_.storage.directory : ""}),

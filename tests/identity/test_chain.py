@@ -53,6 +53,15 @@ class Chain(RemoteTest):
             self.assertEqual(self.attempt(godwit, name, SECRET, client_id="p").connack.reason, BAD_CREDENTIALS)
         self.login(godwit, "admin", "own password")
         self.assertEqual(len(self.service.requests), 1)
+        godwit.ctl("users", "remove", "pump", "--yes")
+        self.token_refused(godwit, "belongs to a user")
+        godwit.ctl("users", "reset", "pump", "--yes")
+        self.with_token(godwit)
+
+    def test_the_check_warns_of_a_placeholder_in_a_part_of_a_level(self):
+        done = self.make_godwit(self.jwt(), rules="allow everyone any %{a}\ndeny everyone any %{a}/s-%{site}\n").check()
+        self.assertEqual((done.returncode, done.stderr.count("whole level")), (0, 1))
+        self.assertIn("line 2", done.stderr)
 
     def test_odd_names_and_large_grants_are_refused(self):
         godwit = self.start_godwit(self.jwt(roles_claim="roles"))

@@ -172,4 +172,9 @@ Result<std::vector<Rule>, std::vector<Error>> parse_rules(std::string_view text,
   return rules;
 }
 
+bool has_stray_placeholder(std::string_view line) {
+  const RuleOrSentence rule = parse_rule(Words(line));
+  return rule && has_stray_placeholder(rule->pattern);
+}
+
 }  // namespace godwit::access

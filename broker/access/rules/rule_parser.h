@@ -1,4 +1,4 @@
-// Parses a rule file (policy.h shows the format). The code is pure and private to the room.
+// Parses a rule file (policy.h shows the format). The code is pure.
 #pragma once
 
 #include <string_view>
@@ -12,5 +12,8 @@ namespace godwit::access {
 // Reports all errors at once, each as "file:line: sentence".
 [[nodiscard]] Result<std::vector<Rule>, std::vector<Error>> parse_rules(std::string_view text,
                                                                         std::string_view file_name);
+
+// Returns true if the line is a rule whose topics have `%{` as plain text.
+[[nodiscard]] bool has_stray_placeholder(std::string_view line);
 
 }  // namespace godwit::access

@@ -6,6 +6,8 @@
 #include <cstdio>
 
 #include "base/encoding/plain_text.h"
+#include "broker/access/lines.h"
+#include "broker/access/rules/rule_parser.h"
 #include "broker/config/files/hash_renewal.h"
 #include "broker/config/files/listener_warnings.h"
 #include "broker/config/sources/sizing.h"
@@ -33,6 +35,19 @@ std::vector<std::string> authenticator_warnings(const Config& config) {
         warnings.push_back(
             fmt::format("authenticator {}: others can read {}; chmod 600", one.name, file));
       }
+    }
+  }
+  return warnings;
+}
+
+std::vector<std::string> rule_warnings(const Access& files) {
+  std::vector<std::string> warnings;
+  access::Lines lines(files.rules ? std::string_view(*files.rules) : std::string_view());
+  for (std::string_view line; lines.next(line);) {
+    if (line.find("%{") != std::string_view::npos && access::has_stray_placeholder(line)) {
+      warnings.push_back(
+          "line " + std::to_string(lines.number()) +
+          " of the rules file: %{NAME} stands only for a whole level, so it is plain text here");
     }
   }
   return warnings;
@@ -73,6 +88,9 @@ void log_warnings(const Log& log, const Loaded& loaded) {
 }
 
 void log_warnings(const Log& log, const Access& access) {
+  for (const std::string& warning : rule_warnings(access)) {
+    log.warn("rule_doubtful", {{"detail", warning}});
+  }
   for (const std::string& warning : access.users.warnings()) {
     log.warn("password_line_doubtful", {{"detail", warning}});
   }
@@ -99,6 +117,7 @@ void print_warnings(const Loaded& loaded) {
   print_warnings(loaded.ignored_variables);
   print_warnings(loaded.config);
   print_warnings(loaded.files.access.users.warnings());
+  print_warnings(rule_warnings(loaded.files.access));
   print_warnings(loaded.files.certificates.warnings);
 }
 

@@ -143,6 +143,10 @@ std::optional<AuthenticationResult> Chain::request(front::Authenticate&& questio
               .connection = question.connection,
               .reply = &later,
               .is_method = step != nullptr};
+  // A gateway draws a new id for most logins, which would defeat the caches. Only its prefix stays.
+  if (std::string& id = login.credentials.client_id; login.credentials.origin.is_local) {
+    id.resize(id.find('/') + 1);
+  }
   login.listener = needs_.listener_names.at(login.credentials.origin.listener);
   const std::lock_guard lock(mutex_);
   return begin(std::move(login));
