@@ -6,11 +6,13 @@
     password = signer.token("thing1", seconds=60, roles=["sensor"])
 """
 
+import functools
 import http.server
 import json
 import ssl
 import threading
 import time
+import types
 import uuid
 from pathlib import Path
 
@@ -35,6 +37,12 @@ def _json_without_none(members: dict) -> str:
     return json.dumps({name: value for name, value in members.items() if value is not None})
 
 
+@functools.cache
+def _checked_once(private_jwk: str) -> types.SimpleNamespace:
+    """jwcrypto would test the primes of an RSA key again for each signature, which is slow."""
+    return types.SimpleNamespace(get_op_key=functools.cache(jwk.JWK.from_json(private_jwk).get_op_key))
+
+
 class Signer:
     """A Signer holds one private key, which it draws unless one is given."""
 
@@ -55,7 +63,8 @@ class Signer:
         """Signs any text with the signer's own algorithm, whatever the header says."""
         head = _json_without_none({"alg": self.algorithm, "kid": self.kid} | (header or {}))
         signed = f"{base64url_encode(head)}.{base64url_encode(payload)}"
-        signature = jwa.JWA.signing_alg(self.algorithm).sign(self.key, signed.encode())
+        key = _checked_once(self.key.export()) if self.key["kty"] == "RSA" else self.key
+        signature = jwa.JWA.signing_alg(self.algorithm).sign(key, signed.encode())
         return f"{signed}.{base64url_encode(signature)}"
 
     def jwk(self, **members) -> dict:

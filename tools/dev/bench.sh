@@ -15,7 +15,7 @@ bench_peer_packages() {
   fi
 }
 
-# verb_bench [quick|full|smoke|storm|fleet|edge|nodes|groups|threads|connectors|--check|--accept|micro]
+# verb_bench [quick|full|smoke|storm|fleet|edge|nodes|groups|threads|connectors|logins|--check|--accept|micro]
 #   [further arguments of the program behind it]
 verb_bench() {
   [ $# -gt 0 ] || set -- quick
@@ -68,6 +68,11 @@ verb_bench() {
       configure_and_compile release godwit godwit_load
       step "connectors" "the lines above say what has failed" \
         "$PYTHON" tests/bench/connector_costs.py --godwit "$RELEASE_BINARY" "${@:2}"
+      ;;
+    logins)
+      configure_and_compile release godwit
+      step "logins after a restart" "the lines above say what has failed" \
+        "$PYTHON" tests/bench/logins.py --godwit "$RELEASE_BINARY" "${@:2}"
       ;;
     threads)
       configure_and_compile release godwit
