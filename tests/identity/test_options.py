@@ -86,7 +86,7 @@ class Options(IdentityTest):
         godwit = self.make_godwit()
         url = f"http://127.0.0.1:{godwit.nodes[0].ports.http}/"
         godwit.configure(table("http", url=url))
-        godwit.start().reload(table("http", url=url + SECRET, body=["password=${password}", f"key={SECRET}"]))
+        godwit.start().reload(table("http", url=url + SECRET, body=["u=${username}", "p=${password}", f"key={SECRET}"]))
         godwit.wait(lambda: "authenticator.body" in godwit.log(), "the change in the log")
         self.assert_not_logged(godwit, SECRET)
 
