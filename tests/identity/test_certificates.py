@@ -121,7 +121,7 @@ class Revocation(CertificateTest):
         client = self.device(self.lost, "moves", will=mqtt.Will("open/will", b"gone"))
         web = self.enterContext(RawClient(self.broker.ports_of("wss")[0],
                                           wrap=websocket_client.wrap(below=self.shows(self.lost))))
-        self.check_served(web)
+        self.assertEqual(web.connect().reason, 0)
         stream, door, amqp = self.door(self.lost).listen("u/thing1"), self.door(self.lost), self.amqp(self.lost)
         door.publish("open/http", b"x")
         peer, spare_peer, spare_door = self.dtls(self.lost), self.dtls(self.spare), self.door(self.spare)
@@ -151,7 +151,7 @@ class Revocation(CertificateTest):
             tls = tls_client.context(self.authority, leaf, version=version)
             for is_resumed in (False, True, True):
                 clients.append(client := self.client(tls=tls, session=tickets.get(tls)))
-                self.check_served(client)
+                self.assertEqual(client.connect().reason, 0)
                 self.assertEqual(client.socket.session_reused, is_resumed)
                 tickets[tls] = client.socket.session
         others = self.device(self.spare), self.device(leaf, port=self.broker.ports_of("tls")[1])

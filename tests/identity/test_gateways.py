@@ -8,7 +8,7 @@ from identity.harness import IdentityTest, authenticator, listener
 from identity.tokens import AUDIENCE, ISSUER, JwksServer, Signer, jwks
 from kit import coap, tls_client
 from kit.amqp import AmqpClient, Ended
-from kit.broker import DEADLINE_SECONDS
+from kit.broker import DEADLINE_SECONDS, run
 from kit.http_door import DoorClient, login, payloads_of
 
 THREADS = 'io_threads = 3\n'
@@ -157,6 +157,27 @@ class CoapLogins(GatewayTest):
             post(f"/ps/u/thing1?login={handle}", "-e", "on")
             self.assertEqual(stream.event()["data"]["payload"], "on")
 
+    def test_a_repeated_login_gets_the_same_handle_until_the_password_changes(self):
+        self.start()
+        token, device = self.token(), self.device()
+        self.assertEqual(self.handle(token, "?user=a"), self.handle(token, "?user=b"))
+
+        def send_block(number, echo):
+            part = SECRET.encode()[16 * number:][:16]
+            return device.send(device.message(coap.POST, "/login?user=ann", part, echo=echo,
+                                              block1=coap.block(number, number == 0, 16)))
+
+        echo = device.response_to(send_block(0, None)).expect("4.01").option("echo")
+        device.response_to(send_block(0, echo)).expect("2.31")
+        handle = device.acknowledge(device.response_to(last := send_block(1, echo))).expect("2.04").payload
+        self.assertEqual(device.acknowledge(device.response_to(device.send(last))).payload, handle)
+        device.response_to(send_block(1, echo)).expect("4.08")
+        query = "?login=" + handle.decode()
+        self.assertEqual(self.code(query), "2.04")
+        run("passwd", str(self.godwit.folder / "passwords"), "ann", "--stdin", input_text="another").check_returncode()
+        self.godwit.reload()
+        self.godwit.wait(lambda: self.code(query) == "4.01", "the end of the old password")
+
     def test_passwords_bad_requests_and_bounds(self):
         self.start()
         device = self.device()
@@ -171,7 +192,7 @@ class CoapLogins(GatewayTest):
         self.assertEqual([self.code("?login=" + handle) for handle in ("", "0" * 32)], ["4.01"] * 2)
 
         def send_block(tag, number):
-            request = device.message(coap.POST, "/login", b"x" * 16, block1=coap.block(number, True, 16))
+            request = device.message(coap.POST, "/login", b"x" * 16, block1=coap.block(number, True, 16), echo=unproven.option("echo"))
             request.options.append((292, str(tag).encode()))  # This option is the Request-Tag.
             return device.response_to(device.send(request)).code
 

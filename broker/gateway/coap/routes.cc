@@ -81,7 +81,8 @@ void route_login(const std::shared_ptr<Context>& context, Ticket ticket, const R
   if (!facts.proven_name.empty()) {
     return ticket.refuse({Problem::kBadRequest, "The key or the certificate is the login."});
   }
-  auto password = context->logins.collect(context->hash(request.tag, context->hash(peer)), request);
+  auto password = context->logins.collect(context->hash(request.tag, context->hash(peer)),
+                                          ticket.request, request);
   if (!password) {
     return ticket.refuse({Problem::kIncomplete});
   }

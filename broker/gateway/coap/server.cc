@@ -112,8 +112,9 @@ void Server::take_request(Sender& sender, const Message& message, ByteView datag
     return context.probe.duplicates.increment();
   }
   const bool lists_topics = request->kind == Request::kDiscover && !request->topic.empty();
-  // A forged request must not cost the check of a password.
-  const bool logs_in = request->kind == Request::kLogin && !request->has_more_blocks();
+  // A forged request must neither take the place of a login nor cost the check of a password.
+  const bool logs_in = request->kind == Request::kLogin &&
+                       (!request->has_more_blocks() || request->block1->number == 0);
   if (!to.is_proven && counts_echo &&
       (request->kind == Request::kObserve || lists_topics || logs_in || is_half_full())) {
     return challenge(context, sender.peer, exchange);

@@ -12,6 +12,9 @@ void Publisher::serve(const std::shared_ptr<Context>& context, Ticket ticket,
   const std::uint64_t key = ticket.device->publisher_key(request.client_name, ticket.login.get());
   const auto known = context->publishers.find(key);
   Publisher* publisher = known == context->publishers.end() ? nullptr : known->second;
+  if (publisher != nullptr && ticket.login != nullptr) {
+    publisher->end_if_login_is_old();
+  }
   if (publisher == nullptr || !publisher->is_open()) {
     if (ticket.device->publishers() == Limits::kPublishers) {
       return ticket.refuse({Problem::kQuotaExceeded, "The device uses too many client names."});
@@ -52,6 +55,17 @@ Publisher::~Publisher() {
   auto& all = context().publishers;
   if (const auto found = all.find(key_); found != all.end() && found->second == this) {
     all.erase(found);
+  }
+}
+
+// A busy publisher gets as long again to find a pause, so that no request fails.
+void Publisher::end_if_login_is_old() {
+  const Duration age = now() - logged_in_at_;
+  const bool is_old =
+      age >= gateway::Limits::kLogin || users_version_ != gateway_port().access_version();
+  const bool is_idle = in_flight_.empty() && waiting_.empty() && protocol().output().empty();
+  if (is_open() && is_old && (is_idle || age >= 2 * gateway::Limits::kLogin)) {
+    end({Problem::kUnavailable});
   }
 }
 

@@ -38,6 +38,7 @@ class Publisher final : public DeviceClient {
   [[nodiscard]] bool has_requests() const override { return is_open() && now() < wanted_until_; }
   void connected(const client::Connected& connected) override;
   void published(mqtt::PacketId id, mqtt::ReasonCode reason) override;
+  void end_if_login_is_old();
   void go_on() override;
   void end(const Problem& problem) override;
 
@@ -46,6 +47,8 @@ class Publisher final : public DeviceClient {
   Instant wanted_until_;
   std::vector<Waiting> waiting_;  // These requests wait for the login.
   Fifo<InFlight> in_flight_;
+  const Instant logged_in_at_ = now();
+  const std::uint32_t users_version_ = gateway_port().access_version();
   std::size_t held_bytes_ = 0;
 };
 

@@ -17,20 +17,24 @@ std::size_t memory_of(const KeptLogin& login) {
 
 }  // namespace
 
-std::optional<std::string> KeptLogins::collect(std::uint64_t sender, const Request& request) {
+std::optional<std::string> KeptLogins::collect(std::uint64_t sender, std::uint64_t datagram,
+                                               const Request& request) {
   const std::size_t offset = request.block1.value_or(Block()).offset();
   const std::string_view part = as_text(request.payload);
   if (offset == 0 && !request.has_more_blocks()) {
     return std::string(part);
   }
   auto begun = std::ranges::find(unfinished_, sender, &Unfinished::sender);
+  if (begun != unfinished_.end() && begun->last_datagram.value_or(datagram) != datagram) {
+    unfinished_.erase(std::exchange(begun, unfinished_.end()));
+  }
   if (offset > (begun == unfinished_.end() ? 0 : begun->password.size())) {
     return std::nullopt;
   }
   if (begun == unfinished_.end()) {
     if (unfinished_.size() == Limits::kUnfinishedLogins) {
+      dropped_.add(unfinished_.back().last_datagram ? 0 : 1);
       unfinished_.pop_back();
-      dropped_.increment();
     }
     begun = unfinished_.insert(unfinished_.begin(), {sender, {}});
   }
@@ -38,15 +42,16 @@ std::optional<std::string> KeptLogins::collect(std::uint64_t sender, const Reque
   if (request.has_more_blocks()) {
     return std::string();
   }
-  std::string whole = begun->password.substr(0, offset + part.size());
-  unfinished_.erase(begun);
-  return whole;
+  begun->last_datagram = datagram;
+  unfinished_.splice(unfinished_.end(), unfinished_, begun);
+  return begun->password.substr(0, offset + part.size());
 }
 
 std::string KeptLogins::keep(KeptLogin login) {
   for (const int half : {0, 1}) {
-    const std::string text = fmt::format("login {} {} {} {}{}", half, login.listener,
-                                         login.user_name.size(), login.user_name, login.password);
+    const std::string text =
+        fmt::format("login {} {} {} {}{}", half, login.listener, login.proven_user.size(),
+                    login.proven_user, login.password);
     login.handle += fmt::format("{:016x}", siphash(key_, as_bytes(text)));
   }
   const std::uint64_t place = place_of(login.handle);

@@ -33,8 +33,9 @@ class KeptLogins {
       : key_(key), bytes_max_(bytes_max), dropped_(dropped) {}
 
   // Takes the payload of a request. Returns nothing if an earlier block is missing, an empty text
-  // if more blocks follow, and else the whole password.
-  [[nodiscard]] std::optional<std::string> collect(std::uint64_t sender, const Request& request);
+  // if more blocks follow, and else the whole password. The two numbers are keyed hashes.
+  [[nodiscard]] std::optional<std::string> collect(std::uint64_t sender, std::uint64_t datagram,
+                                                   const Request& request);
   // Keeps an accepted login, and returns its handle. Equal credentials get the same handle. The
   // logins that have not been used for the longest time give way.
   [[nodiscard]] std::string keep(KeptLogin login);
@@ -47,6 +48,8 @@ class KeptLogins {
   struct Unfinished {
     std::uint64_t sender;
     std::string password;
+    // The answer to the last block may be lost. Only a repeat of that datagram finds the password.
+    std::optional<std::uint64_t> last_datagram = {};
   };
 
   // The hash is keyed, so that the time of a search tells nothing about a handle.
@@ -58,7 +61,7 @@ class KeptLogins {
   const HashKey key_;
   const std::size_t bytes_max_;
   Metric& dropped_;
-  std::list<Unfinished> unfinished_;  // The newest is first.
+  std::list<Unfinished> unfinished_;  // The last gives way.
   Order order_;                       // The first gives way.
   std::unordered_map<std::uint64_t, Order::iterator> places_;
   std::size_t bytes_ = 0;
