@@ -2,6 +2,7 @@
 
 import json
 import shlex
+import unittest
 
 from identity.harness import IdentityTest, authenticator, example
 from identity.tokens import AUDIENCE, ISSUER, Signer
@@ -162,3 +163,7 @@ class Sessions(IdentityTest):
             self.assertEqual(denied["reason"], reason)
             self.assertRegex(denied["detail"], "`fleet`.*`acl`")
         self.assertTrue(self.ask("explain", "meter", "d/a", "--publisher", "meter")["publisher_rights"]["allowed"])
+
+
+if __name__ == "__main__":
+    unittest.main()
