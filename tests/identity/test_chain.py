@@ -53,9 +53,9 @@ class Chain(RemoteTest):
             self.assertEqual(self.attempt(godwit, name, SECRET, client_id="p").connack.reason, BAD_CREDENTIALS)
         self.login(godwit, "admin", "own password")
         self.assertEqual(len(self.service.requests), 1)
-        godwit.ctl("users", "remove", "pump", "--yes")
+        godwit.ctl("users", "remove", "pump")
         self.token_refused(godwit, "belongs to a user")
-        godwit.ctl("users", "reset", "pump", "--yes")
+        godwit.ctl("users", "reset", "pump")
         self.with_token(godwit)
 
     def test_the_check_warns_of_a_placeholder_in_a_part_of_a_level(self):
