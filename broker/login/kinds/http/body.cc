@@ -66,7 +66,8 @@ Result<Body> Body::parse(const login::Definition& definition) {
   if (!sends("${password}")) {
     return fail(Error{"body lacks ${password}, so any password would do"});
   }
-  if (!sends("${username}") && !(sends("${clientid}") && definition.client_id == "user")) {
+  body.sends_user_name_ = sends("${username}");
+  if (!body.sends_user_name_ && !(sends("${clientid}") && definition.client_id == "user")) {
     return fail(
         Error{"body lacks ${username}, so a client could take any name; add it, or send "
               "${clientid} and set client_id = \"user\""});
@@ -75,6 +76,10 @@ Result<Body> Body::parse(const login::Definition& definition) {
 }
 
 Result<access::SecretBytes> Body::fill(const Question& question) const {
+  // The chain does not compare the two for the clients of gateways.
+  if (!sends_user_name_ && question.credentials.client_id != question.credentials.user_name) {
+    return fail(Error{"body lacks ${username}, and the client id differs from the user name"});
+  }
   nlohmann::json object;
   for (const auto& [name, text] : fields_) {
     const Placeholder* placeholder = placeholder_of(text);

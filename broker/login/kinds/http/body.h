@@ -18,6 +18,7 @@ class Body {
 
  private:
   std::map<std::string, std::string> fields_;  // Each value is a placeholder or a fixed text.
+  bool sends_user_name_ = false;
 };
 
 }  // namespace godwit::http_login

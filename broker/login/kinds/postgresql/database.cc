@@ -24,23 +24,26 @@ bool is_stale(const postgresql::ServerError& error) {
 
 }  // namespace
 
-Result<Reply, Failure> Database::look_up(const access::Credentials& credentials) {
-  for (bool may_repeat = connection_.has_value();; may_repeat = false) {
-    if (const auto opened = connection_ ? Result<void, Fault>() : open(); !opened) {
-      connection_.reset();
-      return fail(Failure{opened.error().text, true});
-    }
-    auto reply = run(credentials);
-    if (reply) {
-      return std::move(*reply);
-    }
-    if (!may_repeat || connection_ || reply.error().is_lasting || desk_.is_stopping()) {
-      return fail(Failure{reply.error().text});
-    }
+Result<Reply, Fault> Database::look_up(const access::Credentials& credentials) {
+  auto reply = run(credentials);
+  if (is_open() || reply.error().is_lasting || desk_.is_stopping()) {
+    return reply;
   }
+  if (const auto opened = open(); !opened) {
+    return fail(opened.error());
+  }
+  return run(credentials);
 }
 
 Result<void, Fault> Database::open() {
+  auto opened = connect_and_prepare();
+  if (!opened) {
+    connection_.reset();
+  }
+  return opened;
+}
+
+Result<void, Fault> Database::connect_and_prepare() {
   postgresql::Connection& connection = connection_.emplace(target_, *this);
   if (auto opened = connection.open(); !opened) {
     return opened;

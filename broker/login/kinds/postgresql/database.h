@@ -1,4 +1,4 @@
-// A Database runs the login query over one connection, which it opens at the first login. No fault
+// A Database runs the login query over one connection. No fault
 // quotes a value of the client or of a row. It belongs to one thread.
 #pragma once
 
@@ -10,25 +10,24 @@
 
 namespace godwit::sql_login {
 
-struct Failure {
-  std::string text;
-  bool concerns_all = false;  // The query was not run, so the client cannot be the cause.
-};
-
 class Database final : public postgresql::Waiter {
  public:
   // All three outlive the database.
   Database(const postgresql::Target& target, const std::string& query, const login::Desk& desk)
       : target_(target), query_(query), desk_(desk) {}
 
-  // If an earlier connection has become useless, the query runs once more on a new one.
-  [[nodiscard]] Result<postgresql::Reply, Failure> look_up(const access::Credentials& credentials);
+  [[nodiscard]] bool is_open() const { return connection_.has_value(); }
+  [[nodiscard]] Result<void, connector::Fault> open();
+  // The database must be open. If an earlier connection has become useless, the query runs once
+  // more on a new one.
+  [[nodiscard]] Result<postgresql::Reply, connector::Fault> look_up(
+      const access::Credentials& credentials);
 
   [[nodiscard]] bool wait(Instant until, std::span<pollfd> others) override;
   [[nodiscard]] Instant now() const override { return desk_.now(); }
 
  private:
-  [[nodiscard]] Result<void, connector::Fault> open();
+  [[nodiscard]] Result<void, connector::Fault> connect_and_prepare();
   // Drops the connection if it cannot serve the next login.
   [[nodiscard]] Result<postgresql::Reply, connector::Fault> run(
       const access::Credentials& credentials);

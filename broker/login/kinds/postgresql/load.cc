@@ -1,5 +1,6 @@
 #include "broker/login/kinds/postgresql/load.h"
 
+#include <atomic>
 #include <utility>
 
 #include "broker/login/kinds/fetch/files.h"
@@ -30,16 +31,48 @@ class SqlAuthenticator final : public login::Authenticator {
 
   void serve(login::Desk& desk) const override {
     Database database(target_, definition_.query, desk);
-    pollfd questions{desk.question_descriptor(), POLLIN, 0};
-    while (database.wait(kNever, {&questions, 1})) {
-      if (auto question = desk.take()) {
-        login::Answer answer = judge(question->credentials, database, desk);
-        desk.answer(std::move(question), std::move(answer));
+    // A thread connects before it takes a question, which another thread may be able to answer.
+    while (await_question(database, desk)) {
+      ++working_;
+      const auto opened = database.open();
+      while (database.is_open() && await_question(database, desk)) {
+        if (auto question = desk.take()) {
+          login::Answer answer = judge(question->credentials, database, desk);
+          desk.answer(std::move(question), std::move(answer));
+        }
+      }
+      const bool is_last = --working_ == 0;
+      if (opened) {
+        continue;
+      }
+      desk.report(opened.error().text);
+      if (is_last) {
+        desk.fail_waiting(opened.error().text);
+      } else {
+        leave_to_others(database);
       }
     }
   }
 
  private:
+  static bool await_question(Database& database, const login::Desk& desk) {
+    pollfd questions{desk.question_descriptor(), POLLIN, 0};
+    while (database.wait(kNever, {&questions, 1})) {
+      if (questions.revents != 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  // The pause outlasts another thread's attempt, so that one of them is the last to fail.
+  void leave_to_others(Database& database) const {
+    const Instant until = database.now() + 4 * std::chrono::seconds(target_.timeout_seconds);
+    while (working_ > 0 && database.now() < until &&
+           database.wait(database.now() + std::chrono::milliseconds(100), {})) {
+    }
+  }
+
   login::Answer judge(const access::Credentials& credentials, Database& database,
                       login::Desk& desk) const {
     // libpq would cut a name at a zero byte, and so find another user's row.
@@ -54,15 +87,13 @@ class SqlAuthenticator final : public login::Authenticator {
     login::Answer answer = reply ? answer_of(*reply, definition_, credentials)
                                  : login::Answer{Outcome::kUnavailable, reply.error().text};
     desk.report(answer.outcome == Outcome::kUnavailable ? answer.cause : "");
-    if (!reply && reply.error().concerns_all) {
-      desk.fail_waiting(answer.cause);
-    }
     return answer;
   }
 
   login::Definition definition_;
   postgresql::Target target_;
   std::string digest_;
+  mutable std::atomic<std::size_t> working_ = 0;  // These threads have or open a connection.
 };
 
 }  // namespace
