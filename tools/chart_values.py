@@ -41,7 +41,7 @@ SHAPES: dict[str, Schema] = {
 # without each value or group that a released chart lacks.
 LATER_VALUES = {"edge", "rolloutGuard", "service.loadBalancerIP", "admin.jobTokenSecret", "cluster.threeCopies",
                 "cluster.zoneLabel", "autoThreads", "listeners.coap", "listeners.coaps", "listeners.amqp",
-                "listeners.amqps", "listeners.mqtts.pskSecretName", "service.coap", "connectors"}
+                "listeners.amqps", "listeners.mqtts.pskSecretName", "service.coap", "connectors", "auth.filesSecret"}
 VALUE_TYPES: dict[type, Schema] = {
     bool: {"type": "boolean"}, int: INTEGER, str: STRING, dict: {"type": "object"},
     list: {"type": "array", "items": {"type": "object"}},
@@ -101,7 +101,7 @@ def options_schema() -> Schema:
     # The chart has one listener of each kind, so only these sections may repeat.
     tls = group_at(top, ["tls"])["properties"]
     tls["certificate"] = {"type": "array", "items": tls["certificate"]}
-    for name in ("queue", "connector"):
+    for name in ("queue", "connector", "authenticator", "rate"):
         top["properties"][name] = {"type": "array", "items": top["properties"][name]}
     return top
 

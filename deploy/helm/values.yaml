@@ -55,6 +55,9 @@ auth:
   existingSecret: ""
   # The text of the rules file. Empty: every user may use every topic.
   rules: ""
+  # A Secret with the keys, passwords and certificates of `config.authenticator`. Each of its keys
+  # is a file in `/authenticators` of all nodes.
+  filesSecret: ""
 
 admin:
   # A Secret whose key `tokens` is a file of `godwit token`. It replaces the generated token.

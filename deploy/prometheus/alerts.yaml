@@ -255,6 +255,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot publish to a shard that was recovered with a loss"
           action: "Restart this node."
+      - alert: GodwitAuthenticatorDown
+        # The gauge shows the latest request, which may be old where few clients log in.
+        expr: godwit_authenticator_up == 0 and increase(godwit_authenticator_failures_total[10m]) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "The server of the authenticator {{ $labels.authenticator }} fails {{ $labels.instance }}"
+          action: "`authenticator_failed` in the log has the cause. Only cached logins and known keys still work."
       - alert: GodwitConnectorDown
         # A connector that only carries messages in has its backlog at the target.
         expr: godwit_connector_up == 0 unless godwit_connector_paused + godwit_connector_undefined + godwit_connector_waiting_messages > 0

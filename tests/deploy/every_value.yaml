@@ -3,7 +3,7 @@
 replicaCount: 5
 ordinals: {start: 1000000}
 image: {registry: "registry.example:5000", tag: "1.10", pullSecrets: ["no"]}
-auth: {existingSecret: "123", rules: "# A comment: with a colon\n"}
+auth: {existingSecret: "123", filesSecret: "8", rules: "# A comment: with a colon\n"}
 admin: {existingSecret: "true", jobTokenSecret: "12"}
 cluster: {existingSecret: "null", threeCopies: true, zoneLabel: topology.kubernetes.io/zone}
 connectors: {existingSecret: "7"}

@@ -300,6 +300,12 @@ class Causes(WatchedCluster):
         self.expect_alert("GodwitConnectorDown")
         self.expect_alert("GodwitConnectorMissesMessages", meanwhile=self.feed_webhook)
 
+    def test_a_provider_that_stops_serving_its_keys(self):
+        provider = self.use_key_server()
+        self.start_well()
+        provider.status = 503
+        self.expect_alert("GodwitAuthenticatorDown", self.nodes[0])
+
     def feed_webhook(self):
         with RawClient(self.nodes[0].ports.mqtt) as client:
             if client.connect().reason == 0:

@@ -279,6 +279,13 @@ class Alerts(unittest.TestCase):
         soon = [f"Connector{name} job=godwit instance={node}" for name, node in (("Backlog", "a1"), ("Backlog", "a3"), ("Undefined", "b2"))]
         self.expect(fleet, {5.5: [], 7: soon, 17: [*soon, "ConnectorDown job=godwit instance=a2"], 21: []})
 
+    def test_an_authenticator_rings_while_it_fails_and_not_for_an_old_failure(self):
+        fleet = Fleet().add("a")
+        up, failures = (f"godwit_authenticator_{name} authenticator=fleet" for name in ("up", "failures_total"))
+        fleet.nodes["a1"] |= {up: during(6, MINUTES, 1), failures: lambda minute: min(minute, 6)}
+        fleet.nodes["a2"] |= {up: 0, failures: 1}
+        self.expect(fleet, {1.5: [], 5: ["AuthenticatorDown job=godwit instance=a1"], 8: []})
+
     def test_the_owner_of_a_connector_in_another_cluster_does_not_count(self):
         fleet = Fleet().add("a").add("b")
         owned = "godwit_connector_owned connector=far"

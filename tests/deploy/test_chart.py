@@ -126,7 +126,7 @@ class Rendering(unittest.TestCase):
     def test_the_values_of_the_first_chart_are_enough(self):
         """`--reuse-values` has no others."""
         manifest = helm.render("{edge: null, connectors: null, rolloutGuard: null, updateStrategy: null, statefulSetAnnotations: null,"
-                               " cluster: {threeCopies: null, zoneLabel: null}, admin: {jobTokenSecret: null},"
+                               " cluster: {threeCopies: null, zoneLabel: null}, admin: {jobTokenSecret: null}, auth: {filesSecret: null},"
                                " listeners: {coap: null, coaps: null, amqp: null, amqps: null, mqtts: {pskSecretName: null}},"
                                " service: {type: LoadBalancer, coap: null, loadBalancerIP: null, externalIPs: null}}")
         self.assertIn({"name": "WAIT_SECONDS", "value": "90"}, next(below(manifest.find("Job", "godwit-guard"), "env")))
@@ -257,6 +257,16 @@ class HttpDoor(unittest.TestCase):
                    for port in manifest.find("Service", "godwit")["spec"]["ports"]}
         self.assertEqual(offered, {"mqtt": (1883, None), "http-door": (8080, 30080), "https-door": (8443, None)})
         self.assertIn("/tls", below(manifest.set, "mountPath"))
+
+
+class Authenticators(unittest.TestCase):
+    def test_the_example_reaches_the_file_and_both_kinds_of_node_get_the_secret(self):
+        values = re.search(r"## Authenticators.*?```yaml\n(.*?)```", (chart.CHART / "README.md").read_text(), re.DOTALL)[1]
+        manifest = helm.render(values + "edge: {enabled: true}")
+        self.assertEqual(tomllib.loads(manifest.files("config", {})["godwit.toml"]), yaml.safe_load(values)["config"])
+        for nodes in (manifest.set, manifest.find("Deployment")):
+            self.assertIn("/authenticators", below(nodes, "mountPath"))
+            self.assertIn("logins", below(nodes, "secretName"))
 
 
 class Connectors(unittest.TestCase):

@@ -47,6 +47,7 @@ class Queries(WatchedCluster):
         self.use_tls(days=(-1, 2))
         for node in self.nodes:
             self.configure(node, {"listener.coap.bind": "127.0.0.1:0", "listener.amqp.bind": "127.0.0.1:0"})
+        self.use_key_server()
         self.use_webhook()
         self.start_under_load()
         backup = run("backup", "--directory", str(self.nodes[1].folder), str(self.folder / "backup"))

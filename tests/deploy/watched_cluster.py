@@ -10,6 +10,7 @@ import time
 import unittest
 
 from connectors.targets.webhook import Webhook
+from identity.tokens import JwksServer, Signer
 from kit.broker import DEADLINE_SECONDS, environment, program
 from kit.certificates import CLIENT, SERVER, Authority
 from kit.members import NODES, SMALL, LocalCluster, MembersTest, Ports, log_of, with_settings
@@ -114,6 +115,14 @@ class WatchedCluster(MembersTest):
         for node in self.nodes:
             self.configure(node, {f"connector.{key}": value for key, value in options.items()})
         return hook
+
+    def use_key_server(self):
+        """Gives each node an authenticator, and returns the server of its keys."""
+        server = self.enterContext(JwksServer(Signer()))
+        options = {"name": "fleet", "jwks_url": server.url, "issuer": "i", "audience": "a", "jwks_refresh_seconds": 1}
+        for node in self.nodes:
+            self.configure(node, {f"authenticator.{key}": value for key, value in options.items()})
+        return server
 
     def start_under_load(self):
         """Returns when Prometheus sees three ready nodes, and messages that go through the disks."""

@@ -174,6 +174,28 @@ rows:
       lines:
         "{{instance}}": godwit_retained_messages
 
+  Logins and rates:
+    - title: Logins by authenticator
+      help: "`login_refused` in the log has the cause of each refusal."
+      unit: rate
+      empty: No authenticators
+      lines:
+        "{{authenticator}}, accepted": sum by (authenticator) (rate(godwit_logins_accepted_total[$__rate_interval]))
+        "{{authenticator}}, refused": sum by (authenticator) (rate(godwit_logins_refused_total[$__rate_interval]))
+        "{{authenticator}}, unavailable": sum by (authenticator) (rate(godwit_logins_unavailable_total[$__rate_interval]))
+    - title: Logins that wait for an authenticator
+      help: They pile up while its server is slow, or `requests_max` is too low.
+      empty: No authenticators
+      lines:
+        "{{authenticator}}": sum by (authenticator) (godwit_authenticator_waiting_logins)
+    - title: Clients beyond their rates
+      help: "`rate_exceeded` in the log names the clients."
+      unit: rate
+      sparse: true
+      lines:
+        slowed: sum(rate(godwit_rate_delays_total[$__rate_interval]))
+        "refused for {{limit}}": sum by (limit) (rate(godwit_rate_refusals_total[$__rate_interval]))
+
   Connectors:
     - title: Carried by connectors
       help: Messages that a target has acknowledged, and messages that came from one.

@@ -56,6 +56,9 @@ spec:
         {{- if $connectorSecret }}
         - {name: connectors, mountPath: /connectors, readOnly: true}
         {{- end }}
+        {{- if .Values.auth.filesSecret }}
+        - {name: authenticators, mountPath: /authenticators, readOnly: true}
+        {{- end }}
         {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 8 }}{{ end }}
     {{- with .Values.extraContainers }}{{ toYaml . | nindent 4 }}{{ end }}
   volumes:
@@ -75,6 +78,10 @@ spec:
     {{- end }}
     {{- with $connectorSecret }}
     - name: connectors
+      secret: {secretName: {{ quote . }}, defaultMode: 0440}
+    {{- end }}
+    {{- with .Values.auth.filesSecret }}
+    - name: authenticators
       secret: {secretName: {{ quote . }}, defaultMode: 0440}
     {{- end }}
     {{- with .Values.extraVolumes }}{{ toYaml . | nindent 4 }}{{ end }}
