@@ -184,7 +184,7 @@ class Revocation(CertificateTest):
 
 class Bans(CertificateTest):
     def ctl(self, *words):
-        return run("ctl", *words, "--directory", str(self.broker.folder / "data"))
+        return run("ctl", *words, "--directory", str(self.broker.folder / "godwit-data"))
 
     def test_a_ban_keeps_one_certificate_out_of_every_protocol(self):
         self.start(self.mutual(identity="none"), *map(self.mutual, ("https", "amqps", "coaps")))

@@ -11,7 +11,7 @@ from kit.amqp import AmqpClient, Ended
 from kit.broker import DEADLINE_SECONDS, run
 from kit.http_door import DoorClient, login, payloads_of
 
-THREADS = 'io_threads = 3\n'
+SETTINGS = "io_threads = 3\n[limits]\nclient_id_bytes_max = 256\n"
 LISTENERS = "".join(listener(kind, name=name) for kind in ("http", "coap", "amqp") for name in ("devices", "office"))
 RULES = "allow authenticated any u/%u/#\nallow authenticated any d/%c/#\nallow authenticated any open/#\n"
 LARGE = {"filler": "x" * 6000}
@@ -26,7 +26,7 @@ class GatewayTest(IdentityTest):
         self.token = self.signer.token
         usual = {"issuer": ISSUER, "audience": AUDIENCE, "key_file": "keys", "listeners": ["devices"],
                  "client_id": "user", "expiry_spread_seconds": 0}
-        self.godwit = self.start_godwit(THREADS + LISTENERS + authenticator("fleet", "jwt", **usual | options),
+        self.godwit = self.start_godwit(SETTINGS + LISTENERS + authenticator("fleet", "jwt", **usual | options),
                                         rules=RULES, users={"ann": SECRET}, files={"keys": jwks(self.signer).decode()})
 
     def door(self, token, at=0):
