@@ -177,7 +177,7 @@ listeners:
     # Demands a PROXY header.
     proxyProtocol: false
   coap:
-    # Offers plain [CoAP](#coap-and-amqp). It needs `config.access.allow_anonymous`.
+    # Offers plain [CoAP](#coap-and-amqp). Tokens and passwords cross the network in the clear.
     enabled: false
     # Its port at the Service.
     # @schema port
