@@ -29,16 +29,13 @@ void add_listener_warnings(const Config& config, const ListenerKind& kind, std::
   const auto addresses = parse_bind(listener.bind);
   const bool is_on_network = addresses && !std::ranges::all_of(*addresses, &BindAddress::loopback);
   const bool is_coap = kind.gateway == gateway::GatewayId::kCoap;
-  if (is_coap && !config.access.allow_anonymous) {
-    add("bind",
-        "plain CoAP has no login and access.allow_anonymous is false, so every device is refused; "
-        "use listener.coaps");
-  }
   if (!is_on_network) {
     return;
   }
   if (is_coap) {
-    add("bind", "anybody on the network can read and forge plain CoAP; listener.coaps protects it");
+    add("bind",
+        "anybody on the network can read and forge plain CoAP, also its logins; listener.coaps "
+        "protects it");
   }
   if (is_coap && !listener.verify_addresses) {
     add("verify_addresses",

@@ -360,7 +360,7 @@ constexpr std::array kListenerRows = {
         .min = 0,
         .max = 86'400,
         .help = "How often the files of certificates, keys, CAs and revocations are looked at for "
-                "changes, which new connections use; 0: never.",
+                "changes; 0: never.",
         .field = OPTION_FIELD(config.tls.reload_check_seconds),
     },
     Option{

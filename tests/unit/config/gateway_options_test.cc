@@ -98,8 +98,7 @@ TEST_F(GatewayOptions, plain_listeners_on_a_network_are_warned_of) {
       warnings({kAnonymous, unverified, "listener.coap.bind=*:1", "listener.amqp.1.bind=*:1"}),
       ElementsAre(StartsWith("listener.coap.bind"), StartsWith("listener.coap.verify_addresses"),
                   StartsWith("listener.amqp.1.bind")));
-  EXPECT_THAT(warnings({"access.password_file=p", "listener.coap.bind=localhost:1"}),
-              ElementsAre(HasSubstr("every device is refused")));
+  EXPECT_THAT(warnings({"access.password_file=p", "listener.coap.bind=localhost:1"}), IsEmpty());
 }
 
 TEST_F(GatewayOptions, keys_that_others_can_read_are_warned_of) {
