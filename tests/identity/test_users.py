@@ -10,7 +10,7 @@ import unittest
 
 from identity.harness import BAD_CREDENTIALS, example
 from kit.administration import AdminOfCluster, AdminOfOne
-from kit.broker import DEADLINE_SECONDS, environment, program, run
+from kit.broker import DEADLINE_SECONDS, environment, program, run, wait_until
 from kit.members import KEPT, lose_disk
 from kit.released import SECOND_RELEASE, release_in
 
@@ -52,6 +52,7 @@ class OneNode(Logins, AdminOfOne):
     def test_many_users_survive_a_kill_and_leave_the_retained_limit_alone(self):
         names = [f"d{number}" for number in range(10_100)]
         self.assertEqual(self.import_users(lines_of(names)), [len(names), 0, 0])
+        wait_until(lambda: "d0 to d" in self.broker.log(), "the audit line")
         self.assertNotIn(HASH, self.broker.log())
         self.broker.process.kill()
         self.broker.join()
@@ -102,6 +103,7 @@ class OneNode(Logins, AdminOfOne):
             self.assertNotIn("plain-secret", said)
         self.assertIn("heading", self.import_users("Username\na\n", "--secrets", "secrets", code=2))
         self.assertIn("--secrets", self.import_users("a\n", code=2))
+        self.assertIn("second column", self.import_users("a,plain\n", code=2))
         self.assertIn("no users", self.import_users("# nobody\n", code=2))
         self.assertIn("another file", self.import_users("a\n", "--secrets", "list", code=2))
         self.assertIn("absent/", self.import_users("a\n", "--secrets", "absent/secrets", code=1))

@@ -24,9 +24,23 @@ tl::unexpected<Problem> too_busy() {
   return problem(kUnavailable, "The node stops, or too many requests wait. Try again.");
 }
 
+// Names the first and the last user of an import's batch. A line without a colon may be a secret.
+std::string audited_batch(std::string_view lines) {
+  const auto name_in = [](std::string_view line) {
+    return line.find(':') == std::string_view::npos ? "" : line.substr(0, line.find(':'));
+  };
+  lines.remove_suffix(lines.ends_with('\n') ? 1 : 0);
+  return fmt::format("{} users, from {} to {}", std::ranges::count(lines, '\n') + 1,
+                     name_in(lines.substr(0, lines.find('\n'))),
+                     name_in(lines.substr(lines.rfind('\n') + 1)));
+}
+
 // Returns the arguments that are no secret and no payload.
 std::string audited_arguments(const Route& route, Json arguments) {
   constexpr std::size_t kTextBytesMax = 1'024;
+  if (route.command == "users import") {
+    arguments["batch"] = audited_batch(arguments.value("users", ""));
+  }
   for (const Parameter& parameter : route.parameters) {
     if (parameter.is_private) {
       arguments.erase(std::string(parameter.name));

@@ -61,6 +61,11 @@ std::string_view fault_of_user_row(std::string_view row, const ListedUser& user,
   if (kind == ListOf::kSecrets && !access::is_drawn_secret(user.value)) {
     return "this is no NAME:SECRET of an earlier import; let --secrets name another file";
   }
+  if (row.find(':') == std::string_view::npos && user.value.empty() &&
+      row.find_first_of(kCellSeparators) != std::string_view::npos) {
+    return "the second column is no hash of a known form, or more columns follow; put # before a "
+           "heading, or a colon behind a name that is meant so";
+  }
   if (kind == ListOf::kHashes && user.value.empty()) {
     return "a line is NAME:HASH; put # before a heading, or give --secrets FILE to draw secrets "
            "for names";
@@ -70,7 +75,7 @@ std::string_view fault_of_user_row(std::string_view row, const ListedUser& user,
            "stand here";
   }
   if (user.value.empty() && row.find(':') == std::string_view::npos &&
-      (row.find_first_of(",;\t $|") != std::string_view::npos ||
+      (row.find_first_of(" $|") != std::string_view::npos ||
        row.find("E+") != std::string_view::npos || (is_first && is_column_heading(row)))) {
     return "this may be a heading, several columns or a rounded number; put # before a heading, or "
            "a colon behind a name that is meant so";

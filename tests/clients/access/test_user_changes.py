@@ -163,7 +163,8 @@ class OneNode(WithClients, BrokerTest):
             "`users remove`": [self.removed(self.set_by_api), self.removed(self.reset), self.removed(self.set_by_api, "without")],
             "`users reset` of a user whom no node has in its file": [self.forgotten()],
             "`bans add user`": [self.banned("user", "bob")],
-            "`bans add address`": [self.banned("address", "127.0.0.1")],
+            "`bans add address`, [a banned or revoked certificate](../identity/certificates.md)":
+                [self.banned("address", "127.0.0.1")],
             "An open broker gets its first user": [
                 self.first_user(lambda: self.set_by_api(OLD)),
                 self.first_user(lambda: self.reload(password_file="with-bob", allow_anonymous=True))],
