@@ -190,6 +190,8 @@ class Connects(RateTest):
             done = self.make_godwit(rate(**options), anonymous=True).check()
             self.assertNotEqual(done.returncode, 0)
             self.assertIn(words, done.stderr)
+        hidden = self.make_godwit(rate(messages_per_second=1) + rate(user="ann"), anonymous=True).check()
+        self.assertIn("an earlier table matches every client", hidden.stderr)
 
 
 if __name__ == "__main__":

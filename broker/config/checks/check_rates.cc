@@ -69,8 +69,19 @@ void check_rates_and_queues(const Config& config, const Origins& origins, Proble
   for (std::size_t at = 0; at < config.queues.size(); ++at) {
     LimitTableChecker{listeners, origins, problems, at}.check(config.queues[at]);
   }
+  bool is_hidden = false;
   for (std::size_t at = 0; at < config.rates.size(); ++at) {
-    LimitTableChecker{listeners, origins, problems, at}.check(config.rates[at]);
+    const front::RateRule& rule = config.rates[at];
+    const LimitTableChecker checker{listeners, origins, problems, at};
+    checker.check(rule);
+    if (rule.connects.is_set() && !rule.limits_clients()) {
+      continue;
+    }
+    if (is_hidden) {
+      checker.report("rate.user", "an earlier table matches every client; put this one before it");
+    }
+    is_hidden = is_hidden || (!rule.selector.needs_login() && rule.selector.listener.empty() &&
+                              rule.address.empty());
   }
 }
 

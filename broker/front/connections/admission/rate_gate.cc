@@ -88,6 +88,7 @@ bool RateGate::is_banned(const Connection& connection, const PendingConnect& con
     needs_.log.client_event(LogLevel::kWarn, "client_flaps",
                             {{"peer", connection.address},
                              {"client", who.first},
+                             {"user", who.second},
                              {"ban_seconds", std::to_string(rule.ban / std::chrono::seconds(1))}});
   }
   return standing != RateLedger::Standing::kFree;
