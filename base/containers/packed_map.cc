@@ -29,7 +29,8 @@ struct PackedNode {
 namespace {
 
 constexpr std::size_t kLeafEntriesMax = 64;
-constexpr std::size_t kLeafBytesMax = 8'192;
+// Larger leaves pass through more size classes of the allocator, and leave more holes there.
+constexpr std::size_t kLeafBytesMax = 2'047;
 constexpr std::size_t kChildrenMax = 32;
 constexpr std::uint64_t kSignBit = std::uint64_t{1} << 63U;
 
