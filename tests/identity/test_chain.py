@@ -63,6 +63,17 @@ class Chain(RemoteTest):
         self.assertEqual((done.returncode, done.stderr.count("whole level")), (0, 1))
         self.assertIn("line 2", done.stderr)
 
+    def test_the_check_warns_of_roles_without_rules(self):
+        for rules in [None, ""]:
+            done = self.make_godwit(self.jwt(roles_claim="roles"), rules=rules).check()
+            self.assertEqual("whatever its roles" in done.stderr, rules is None)
+
+    def test_a_failing_service_is_an_alarm_until_it_answers(self):
+        godwit = self.start_godwit(self.http())
+        for self.service.answer, reason in [(500, UNAVAILABLE), (204, 0)]:
+            self.assertEqual(self.attempt(godwit, "pump", SECRET).connack.reason, reason)
+            godwit.wait(lambda: ("authenticator_down" in godwit.ctl("alarms")) == bool(reason), "the alarms")
+
     def test_odd_names_and_large_grants_are_refused(self):
         godwit = self.start_godwit(self.jwt(roles_claim="roles"))
         for user, cause in [("$connector", "reserved"), ("a\nb", "plain text"), ("a\0b", "plain text"), ("x" * 257, "256")]:

@@ -141,6 +141,17 @@ std::vector<AlarmFacts> NodeStatus::alarms() const {
       all.push_back({alarm.name, {}, alarm.detail});
     }
   }
+  MetricSheet changing;
+  host_.operations().add_changing_metrics(changing);
+  for (const auto& [name, metric] : changing.rows()) {
+    if (name.name == "godwit_authenticator_up" && metric.read() == 0) {
+      all.push_back(
+          {"authenticator_down",
+           {},
+           fmt::format("The last request of the authenticator {} has failed. The log says why.",
+                       name.label_value)});
+    }
+  }
   if (const auto wait = host_.operations().cluster().waits_for) {
     all.push_back({"cluster_waits", {}, wait->detail});
   }

@@ -93,7 +93,8 @@ class ConfigChecker {
     problems_.push_back(Error{
         "access: nobody could connect. Write a password file (`godwit passwd FILE USER`) and name "
         "it as access.password_file (--password-file FILE), or name one user with the variable "
-        "GODWIT_ACCESS__FIRST_USER=NAME:PASSWORD, or try the broker out on this machine "
+        "GODWIT_ACCESS__FIRST_USER=NAME:PASSWORD, or add an [[authenticator]], or try the broker "
+        "out on this machine "
         "with --development. `access.allow_anonymous = true` lets everybody in."});
   }
 

@@ -30,6 +30,12 @@ std::vector<std::string> authenticator_warnings(const Config& config) {
       warnings.push_back(
           fmt::format("authenticator {}: {} {}", one.name, risk->option, risk->text));
     }
+    if (!one.roles_claim.empty() && config.access.rules_file.empty()) {
+      warnings.push_back(
+          fmt::format("authenticator {}: without access.rules_file, a token without rules may do "
+                      "everything, whatever its roles",
+                      one.name));
+    }
     for (const std::string& file : {one.secret_file, one.token_file, one.password_file}) {
       if (!file.empty() && os::readable_by_others(file)) {
         warnings.push_back(

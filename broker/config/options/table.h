@@ -65,9 +65,10 @@ struct Option {
   std::string_view (*refuse)(std::string_view text) = nullptr;
   OptionField field;
 
-  // A URL or the body of a request may hold a token, so logs and messages do not quote it.
+  // A URL, the body of a request or a query may hold a secret, so logs and messages do not quote
+  // it.
   [[nodiscard]] bool may_hold_token() const {
-    return name.ends_with("url") || name.ends_with(".body");
+    return name.ends_with("url") || name.ends_with(".body") || name.ends_with(".query");
   }
   [[nodiscard]] std::size_t text_bytes_max() const {
     return max > 0 ? static_cast<std::size_t>(max) : kTextBytesMax;
