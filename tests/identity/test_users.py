@@ -52,8 +52,8 @@ class OneNode(Logins, AdminOfOne):
     def test_many_users_survive_a_kill_and_leave_the_retained_limit_alone(self):
         names = [f"d{number}" for number in range(10_100)]
         self.assertEqual(self.import_users(lines_of(names)), [len(names), 0, 0])
-        wait_until(lambda: "d0 to d" in self.broker.log(), "the audit line")
-        self.assertNotIn(HASH, self.broker.log())
+        wait_until(lambda: "d0 to d" in "".join(self.broker.log()), "the audit line")
+        self.assertNotIn(HASH, "".join(self.broker.log()))
         self.broker.process.kill()
         self.broker.join()
         self.broker.restart()
