@@ -30,9 +30,9 @@ TEST_F(StoredLogin, shares_its_grant_until_the_last_session_ends) {
   kit_.restart();
   EXPECT_EQ(login_of("a"), of_role("sensor"));
   EXPECT_TRUE(login_of("a").grant.encoded().data() == login_of("b").grant.encoded().data());
-  kit_.apply(records::Close{.by = first});
+  kit_.apply(records::Close{.by = first, .expiry_interval_seconds = 0});
   EXPECT_EQ(grant_bytes(), once);
-  kit_.apply(records::Close{.by = second});
+  kit_.apply(records::Close{.by = second, .expiry_interval_seconds = 0});
   EXPECT_EQ(grant_bytes(), 0U);
 }
 
@@ -52,7 +52,7 @@ TEST_F(StoredLogin, is_renewed_only_by_the_present_owner) {
 TEST_F(StoredLogin, stays_with_a_will_whose_session_has_ended) {
   const records::Owned by =
       kit_.open("a", {.will = records::Will{record({"w", "gone"})}, .login = of_role("sensor")});
-  kit_.apply(records::Close{.by = by, .keeps_will = true});
+  kit_.apply(records::Close{.by = by, .keeps_will = true, .expiry_interval_seconds = 0});
   kit_.flush();
   kit_.restart();
   EXPECT_EQ(kit_.shard().wills().find(records::WillNumber(1))->grant, of_role("sensor").grant);
