@@ -162,6 +162,7 @@ class Sessions(IdentityTest):
             denied = self.ask("explain", "meter", "d/b", *flags)
             self.assertEqual(denied["reason"], reason)
             self.assertRegex(denied["detail"], "`fleet`.*`acl`")
+        self.assertIn("No grant", self.ask("explain", "meter", "d/a", "--publisher-user", "ann")["detail"])
         self.assertTrue(self.ask("explain", "meter", "d/a", "--publisher", "meter")["publisher_rights"]["allowed"])
 
 

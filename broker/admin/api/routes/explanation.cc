@@ -62,9 +62,13 @@ std::optional<Explanation> explain_publish(const Situation& situation) {
                        std::string(situation.objection->sentence)};
   }
   if (situation.publisher_denied_by) {
+    const char* caveat =
+        situation.publisher_rights
+            ? ""
+            : " No grant of it is known, so roles and rules from an authenticator were not judged.";
     return Explanation{
         "refused", "publisher_not_authorized",
-        "The publisher may not use the topic. " + by_rule(situation.publisher_denied_by)};
+        "The publisher may not use the topic. " + by_rule(situation.publisher_denied_by) + caveat};
   }
   if (!situation.has_leaders) {
     return Explanation{"unknown", "no_leader",
