@@ -171,8 +171,8 @@ void dispatch(Parts& parts, Connection& connection, const mqtt::Frame& frame, In
   parts.lifecycle.malformed(connection, error);
 }
 
-void take_authentication(Parts& parts, Connection& connection, access::AuthenticationResult result,
-                         Instant now) {
+void take_authentication(Parts& parts, Connection& connection,
+                         access::AuthenticationResult&& result, Instant now) {
   if (connection.is<Open>()) {
     parts.auth_flow.authenticated_again(connection, std::move(result));
     parts.throttle.choose_again(connection);

@@ -18,7 +18,7 @@ void refuse_frame(Front::Parts& parts, Connection& connection, mqtt::PacketType 
                   const mqtt::DecodeError& error);
 // Handles the result of an Authenticate effect.
 void take_authentication(Front::Parts& parts, Connection& connection,
-                         access::AuthenticationResult result, Instant now);
+                         access::AuthenticationResult&& result, Instant now);
 void take_control(Front::Parts& parts, const ControlMail& mail, Instant now);
 // Handles the timer of a connection: enforces its connect, session or keep alive deadline.
 void connection_due(Front::Parts& parts, Connection& connection, Instant now);

@@ -79,42 +79,37 @@ const Connection& Front::at(ConnectionIndex index) const { return parts_->connec
 
 [[gnu::flatten]] std::size_t Front::receive(ConnectionIndex index, std::span<const std::byte> input,
                                             Turn& turn) {
-  Connection& connection = parts_->connections.at(index);
+  Parts& parts = *parts_;
+  Connection& connection = parts.connections.at(index);
   check_leases(turn);
-  Parts::InputShare& share = parts_->input_share_of(connection);
+  Parts::InputShare& share = parts.input_share_of(connection);
   std::size_t used = 0;
-  while (used < input.size()) {
-    // MQTT-3.14.4-1, MQTT-3.1.4-6: input after the end of the connection is ignored.
-    if (connection.is<Closed>()) {
-      return input.size();
-    }
-    if (!parts_->wants_input(connection)) {
-      break;
-    }
+  while (used < input.size() && parts.wants_input(connection)) {
     const auto frame =
-        mqtt::next_frame(input.subspan(used), packet_size_max(connection, parts_->settings));
+        mqtt::next_frame(input.subspan(used), packet_size_max(connection, parts.settings));
     if (!frame) {
       const auto type = static_cast<mqtt::PacketType>(std::to_integer<unsigned>(input[used]) >> 4U);
-      refuse_frame(*parts_, connection, type, frame.error());
-      parts_->take_own_mail(turn.now);
+      refuse_frame(parts, connection, type, frame.error());
+      parts.take_own_mail(turn.now);
       return input.size();
     }
     if (!frame->has_value()) {
       break;
     }
-    if (share.packets == 0 || parts_->long_fanouts.deliveries() >= share.deliveries_end) {
-      parts_->end_turn_of(connection);
+    if (share.packets == 0 || parts.long_fanouts.deliveries() >= share.deliveries_end) {
+      parts.end_turn_of(connection);
       break;
     }
-    if (connection.is_metered ? parts_->holds_metered(connection, **frame, turn.now)
-                              : parts_->holds(connection, **frame, turn.now)) {
+    if (connection.is_metered ? parts.holds_metered(connection, **frame, turn.now)
+                              : parts.holds(connection, **frame, turn.now)) {
       break;
     }
     --share.packets;
     used += (*frame)->bytes.size();
-    dispatch(*parts_, connection, **frame, turn.now);
-    parts_->take_own_mail(turn.now);
+    dispatch(parts, connection, **frame, turn.now);
+    parts.take_own_mail(turn.now);
   }
+  // MQTT-3.14.4-1, MQTT-3.1.4-6: input after the end of the connection is ignored.
   return connection.is<Closed>() ? input.size() : used;
 }
 
@@ -291,11 +286,16 @@ Instant Front::next_deadline() const {
       parts_->mail_had_its_turn) {
     return Instant::min();
   }
-  return std::min({parts_->timers.next_deadline(), parts_->group_storage.next_deadline(),
-                   parts_->route_wait.next_deadline(), parts_->retained_quota.next_deadline(),
-                   parts_->admission.next_deadline(), parts_->large_publishes.next_deadline(),
-                   parts_->event_publisher.next_deadline(), parts_->lease_guard.next_deadline(),
-                   parts_->throttle.next_deadline()});
+  // This runs in every turn, and std::min would loop over a copy of the list.
+  const auto earliest = [](Instant first, auto... others) {
+    ((first = std::min(first, others)), ...);
+    return first;
+  };
+  return earliest(parts_->timers.next_deadline(), parts_->group_storage.next_deadline(),
+                  parts_->route_wait.next_deadline(), parts_->retained_quota.next_deadline(),
+                  parts_->admission.next_deadline(), parts_->large_publishes.next_deadline(),
+                  parts_->event_publisher.next_deadline(), parts_->lease_guard.next_deadline(),
+                  parts_->throttle.next_deadline());
 }
 
 void Front::set_policy(const access::Policy& policy, Turn& turn) {

@@ -91,18 +91,20 @@ void ConnectFlow::connect(Connection& connection, const mqtt::Frame& frame, Inst
     pending->key.client_id = make_client_id();
     pending->client_id_assigned = true;
   }
-  access::AuthenticationQuestion question = take_question(*packet, *pending);
+  Authenticate effect{connection.id, take_question(*packet, *pending)};
   std::visit(
       [&](auto& one) {
-        one.origin = {connection.address, connection.listener, connection.is_local};
+        one.origin.address = connection.address;
+        one.origin.listener = connection.listener;
+        one.origin.is_local = connection.is_local;
       },
-      question);
-  auto* credentials = std::get_if<access::Credentials>(&question);
+      effect.question);
+  auto* credentials = std::get_if<access::Credentials>(&effect.question);
   if (credentials != nullptr && connection.proof != nullptr) {
     add_proven_name(*credentials, connection, needs_.settings);
   }
   connection.state = Authenticating{std::move(pending)};
-  needs_.wire.effect(Authenticate{connection.id, std::move(question)});
+  needs_.wire.effect(std::move(effect));
 }
 
 ReasonCode ConnectFlow::check(const Connection& connection, const mqtt::Connect& packet) const {
@@ -165,7 +167,7 @@ std::string ConnectFlow::make_client_id() {
   return id;
 }
 
-void ConnectFlow::authenticated(Connection& connection, access::AuthenticationResult result,
+void ConnectFlow::authenticated(Connection& connection, access::AuthenticationResult&& result,
                                 Instant now) {
   auto* waiting = std::get_if<Authenticating>(&connection.state);
   CHECK(waiting != nullptr);
@@ -292,6 +294,9 @@ void ConnectFlow::hear_owner(const OpenAnswer& answer, Instant now) {
 }
 
 void ConnectFlow::take_over_waiting(Instant now) {
+  if (take_overs_.empty()) {
+    return;
+  }
   for (const OpenAnswer& answer : std::exchange(take_overs_, {})) {
     Connection* connection = asker_of(answer);
     if (connection == nullptr) {

@@ -40,7 +40,7 @@ class ConnectFlow {
   // Handles a CONNECT. MQTT-3.1.0-2: a second CONNECT is a protocol error.
   void connect(Connection& connection, const mqtt::Frame& frame, Instant now);
   // Continues or refuses a CONNECT when the result of its authentication arrives.
-  void authenticated(Connection& connection, access::AuthenticationResult result, Instant now);
+  void authenticated(Connection& connection, access::AuthenticationResult&& result, Instant now);
   // Continues an authenticated CONNECT whose connection another front has handed over.
   void adopted(Connection& connection, std::unique_ptr<PendingConnect> connect, Instant now);
   // Handles the reply from the home of the client id.

@@ -14,6 +14,9 @@ namespace {
 
 QueueLimits queue_for(const Connection& connection, const PendingConnect& connect,
                       const FrontSettings& settings) {
+  if (!connect.own_queue && settings.queue_rules.empty()) {
+    return {settings.limits.queue_messages_max, settings.limits.queue_bytes_max};
+  }
   return connect.own_queue ? *connect.own_queue
                            : queue_limits_of({connect.principal, connect.key.client_id.view(),
                                               settings.listener_name(connection.listener)},

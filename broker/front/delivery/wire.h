@@ -50,7 +50,10 @@ class Wire {
     }
   }
 
-  void effect(Effect effect) { effects_.push_back(std::move(effect)); }
+  template <class OneEffect>
+  void effect(OneEffect&& effect) {
+    effects_.emplace_back(std::forward<OneEffect>(effect));
+  }
   // Cancels the pending effects of a connection that has closed.
   void take_back_effects(ConnectionIndex index);
 

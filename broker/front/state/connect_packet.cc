@@ -91,8 +91,7 @@ access::AuthenticationQuestion take_question(const mqtt::Connect& packet, Pendin
                                 .data = take_authentication_data(packet.properties),
                                 .client_id = std::string(pending.key.client_id.view())};
   }
-  access::Credentials credentials;
-  credentials.client_id = pending.key.client_id.view();
+  access::Credentials credentials{.client_id = std::string(pending.key.client_id.view())};
   if (packet.user_name) {
     credentials.user_name = std::string(*packet.user_name);
   }
