@@ -2,7 +2,7 @@
 
 The devices publish at QoS 1 to ten subscribers, and stay within the rate that every client has. The flooder publishes at
 QoS 0 to four subscribers of its own, as far as its socket takes the bytes. Each run has a new node with one I/O thread.
-The three ways take turns, and each figure is the median of the rounds.
+The four ways take turns, and each figure is the median of the rounds.
 """
 
 import argparse
@@ -73,12 +73,15 @@ def main() -> None:
     options = parser.parse_args()
     os.environ["GODWIT_BIN"] = os.path.abspath(options.godwit or program())
     print(", ".join(f"{name}: {value}" for name, value in procfs.machine().items()), __doc__, sep="\n\n")
-    quiet, limited, unlimited = compare(options, {"quiet": lambda: measure(options, "flooder", 0),
-                                                  "flooder limited": lambda: measure(options, "flooder", EXCESS),
-                                                  "flooder unlimited": lambda: measure(options, "exempt", EXCESS)},
-                                        "Delivery, p99 in µs", "p50 in µs", "Flooder's messages a second, with its burst")
-    judge(f"The p99 changes by {limited / quiet - 1:+.0%} ({unlimited / quiet - 1:+.0%} without the limit); the target is at most +20%",
-          limited <= 1.2 * quiet)
+    ways = {"silent": lambda: measure(options, "flooder", 0),
+            "at its rate": lambda: measure(options, "flooder", 1),
+            "flooding, limited": lambda: measure(options, "flooder", EXCESS),
+            "flooding, unlimited": lambda: measure(options, "exempt", EXCESS)}
+    silent, lawful, limited, unlimited = compare(options, ways, "Delivery, p99 in µs", "p50 in µs",
+                                                 "Flooder's messages a second, with its burst")
+    for name, before in [("silent", silent), ("at its rate", lawful)]:
+        judge(f"Against the client when it is {name}, the p99 changes by {limited / before - 1:+.0%} "
+              f"({unlimited / before - 1:+.0%} without the limit); the target is at most +20%", limited <= 1.2 * before)
 
 
 if __name__ == "__main__":

@@ -112,6 +112,12 @@ SENSIBLE = {
     "connector.name": "far",
     "connector.url": "mqtts://127.0.0.1:1",
     "connector.out": "a",
+    "authenticator.name": "fleet",
+    "authenticator.jwks_url": "https://127.0.0.1:1",
+    "authenticator.key_file": "",
+    "authenticator.certificate_key_file": "key.pem",
+    "authenticator.issuer": "issuer",
+    "authenticator.audience": "godwit",
 }
 FILES = {"certificate_file": "cert.pem", "key_file": "key.pem"}
 
@@ -121,7 +127,7 @@ def variables(defaults):
     wanted = {}
     for name, default in defaults.items():
         value = SENSIBLE.get(name, default.strip('"'))
-        if not name.startswith("cluster."):
+        if not name.startswith("cluster.") and name not in SENSIBLE:
             value = FILES.get(name.rsplit(".", 1)[-1], value)
         wanted["GODWIT_" + name.upper().replace(".", "__")] = value
     done = run("config", "show", "--json", env=wanted)
@@ -262,6 +268,7 @@ CONFIG = "sys_interval_seconds = 1\n[storage]\nballast_bytes = 4096\nshards = 4\
 # The metrics of these gateways need a listener.
 CONFIG += '[listener.coap]\nbind = "127.0.0.1:0"\n[listener.amqp]\nbind = "127.0.0.1:0"\n'
 CONFIG += '[[connector]]\nname = "far"\nurl = "mqtt://127.0.0.1:{port}"\nout = ["far"]\n'
+CONFIG += '[[authenticator]]\nname = "far"\nkind = "http"\nurl = "http://127.0.0.1:{port}"\n'
 
 
 def metrics_of_all(cluster):
