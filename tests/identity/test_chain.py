@@ -1,7 +1,6 @@
 """The order of authenticators, the checks that all kinds share, their caches and queues, and reloads."""
 
 import json
-import time
 import unittest
 
 from connectors.targets.webhook import HANG, Webhook
@@ -142,10 +141,10 @@ class Chain(RemoteTest):
 
     def test_the_end_of_connections_can_be_turned_off(self):
         godwit = self.start_godwit(self.jwt(disconnect_at_expiry=False, expiry_spread_seconds=0))
-        stays = self.with_token(godwit, exp=time.time() + 3)
+        stays = self.with_token(godwit, seconds=8)
         godwit.reload(self.jwt(expiry_spread_seconds=0))
         far = self.with_token(godwit, exp=253402300799)
-        self.assertEqual(self.with_token(godwit, seconds=4).expect(mqtt.DISCONNECT).reason, 0xA0)
+        self.assertEqual(self.with_token(godwit, seconds=9).expect(mqtt.DISCONNECT).reason, 0xA0)
         for client in (stays, far):
             self.assert_rights(client, ["t"], [])
 

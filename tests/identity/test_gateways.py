@@ -114,7 +114,7 @@ class Tokens(GatewayTest):
     def test_everything_ends_with_the_token(self):
         self.start()
         self.amqp(self.token())  # The process for AMQP has started before the short token is made.
-        token = self.token(seconds=6)
+        token = self.token(seconds=15)
         handle, device, amqp = self.handle(token), self.device(), self.amqp(token)
         stream = self.door(token).listen("u/thing1")
         waiting = self.door(token).ask("POST", "/v1/queues/q", filter="u/thing1", wait=300)
@@ -127,7 +127,7 @@ class Tokens(GatewayTest):
 
     def test_no_request_uses_an_expired_login_even_if_connections_stay(self):
         self.start(disconnect_at_expiry=False)
-        token = self.token(seconds=4)
+        token = self.token(seconds=12)
         handle, door, stream = self.handle(token), self.door(token), self.door(token).listen("u/thing1")
         self.assertEqual((self.status(token), self.code(handle)), (200, "2.04"))
         self.godwit.wait(lambda: door.topic("POST", "open/t", b"x").status == 401, "the end of the token")

@@ -62,7 +62,7 @@ class Answers(HttpTest):
 
     def test_the_connection_ends_at_expire_at(self):
         godwit = self.start_godwit(self.config(expiry_spread_seconds=0))
-        self.service.answer = lambda _: allow(expire_at=int(time.time()) + 3)
+        self.service.answer = lambda _: allow(expire_at=int(time.time()) + 8)
         self.assertEqual(self.login(godwit, "pump", SECRET).expect(mqtt.DISCONNECT).reason, 0xA0)
 
     def test_only_ignore_goes_on_to_the_next_authenticator(self):

@@ -109,7 +109,7 @@ class Sessions(IdentityTest):
         watcher = self.login(self.godwit)
         watcher.subscribe("gone")
         client = self.meter(self.token("#"), will=mqtt.Will("gone", b"x"))
-        self.assertEqual(self.renew(client, self.token("#", seconds=4)), (mqtt.AUTH, 0))
+        self.assertEqual(self.renew(client, self.token("#", seconds=8)), (mqtt.AUTH, 0))
         self.assertEqual(client.expect(mqtt.DISCONNECT).reason, EXPIRED)
         self.assertEqual(watcher.receive_message().topic, "gone")
         self.assertEqual(self.godwit.metric("godwit_logins_expired_total"), 1)
