@@ -127,9 +127,10 @@ def the_filter_of_a_share_is_a_filter(server):
     named.subscribe(f"$share/named/{top}/#", f"$share/empty//{server.id()}", qos=1)
     source = publisher(server)
     source.publish(f"{top}/x", b"dollar", qos=1)
+    named.messages(b"dollar")  # The messages of two groups have no order among each other.
     source.publish(f"/{server.id()}", b"empty level", qos=1)
     source.publish(server.topic("t"), b"plain", qos=1)
-    named.messages(b"dollar", b"empty level")
+    named.messages(b"empty level")
     named.expect_silence()
     wild.messages(b"empty level", b"plain")
     wild.expect_silence()
