@@ -13,7 +13,7 @@ class Mutants(unittest.TestCase):
     def test_each_changes_one_place(self):
         for mutant in mutants.read_list():
             with self.subTest(mutant["name"]):
-                self.assertEqual(set(mutant), {"name", "breaks", "file", "find", "put"})
+                self.assertEqual(set(mutant) - {"program"}, {"name", "breaks", "file", "find", "put"})
                 source = (mutants.TOP / mutant["file"]).read_text(encoding="utf-8")
                 self.assertNotEqual(mutants.mutate(mutant), source)
 

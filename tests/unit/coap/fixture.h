@@ -11,6 +11,7 @@
 #include "base/encoding/split.h"
 #include "broker/gateway/coap/codec/block.h"
 #include "broker/gateway/coap/codec/message.h"
+#include "broker/gateway/coap/codec/request.h"  // It must precede `using enum`.
 #include "tests/testkit/coap_world.h"
 
 namespace godwit::coap {
