@@ -71,7 +71,7 @@ ScramVerifier StandIns::verifier(std::string_view user_name, const StoredUsers& 
 Digest256 StandIns::draw(std::string_view purpose, std::string_view user_name,
                          const StoredUsers& stored) const {
   std::string text(purpose);
-  if (stored.digest() != StoredUsers::Digest()) {
+  if (stored.digest() != StoredUsers::Digest{0, 0}) {
     for (const std::uint64_t half : stored.digest()) {
       text.append(" ").append(std::to_string(half));
     }

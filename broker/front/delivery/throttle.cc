@@ -11,6 +11,18 @@ namespace {
 constexpr std::array<std::string_view, 5> kRateLimitNames{"connects", "connections", "flapping",
                                                           "publishes", "subscriptions"};
 
+// Each wake-up costs a send to each receiver, and delays other clients. The long step needs buckets
+// that do not overflow meanwhile, and that no other client empties.
+Duration step_of(const RateRule& rule) {
+  constexpr Duration kLongStep = std::chrono::milliseconds(50);
+  const auto holds_a_second = [](const Rate& rate) {
+    return rate.burst == 0 || rate.burst >= rate.per_second;
+  };
+  const bool is_long =
+      rule.per == RateScope::kClient && holds_a_second(rule.messages) && holds_a_second(rule.bytes);
+  return is_long ? kLongStep : Rate::kStep;
+}
+
 // Returns null before the login, and after the end of the connection.
 const access::Principal* proven_principal_of(const Connection& connection) {
   if (const auto* waiting = std::get_if<AwaitOpen>(&connection.state)) {
@@ -110,8 +122,8 @@ bool Throttle::holds(Connection& connection, const mqtt::Frame& frame) {
   if (due <= needs_.now) {
     return false;
   }
-  seat.due =
-      add_saturating(due, (Rate::kStep - due.time_since_epoch() % Rate::kStep) % Rate::kStep);
+  const Duration step = step_of(seat.table->rule);
+  seat.due = add_saturating(due, (step - due.time_since_epoch() % step) % step);
   waiting_.emplace(seat.due, connection.id.index);
   connection.waits_for_rate = true;
   delays_->increment();

@@ -10,6 +10,14 @@ namespace godwit::net {
 
 using front::ConnectionIndex;
 
+namespace {
+
+bool is_slowed_after_close(const front::Connection& connection, bool hung_up) {
+  return hung_up && connection.is_metered && connection.is_held_back();
+}
+
+}  // namespace
+
 IoThread::IoThread(IoThreadSettings settings, const Needs& needs)
     : settings_(std::move(settings)),
       needs_(needs),
@@ -208,8 +216,7 @@ void IoThread::handle_readable(ConnectionIndex index, bool hung_up, front::Turn&
     // The input resumes within a few turns, which do not sleep. A hang-up is handled only then.
   } else if (!stream_full && needs_.front.waits_outside(needs_.front.at(index).id)) {
     watch_login(index, hung_up, turn);
-  } else if (hung_up && needs_.front.at(index).is_metered &&
-             needs_.front.at(index).is_held_back()) {
+  } else if (is_slowed_after_close(needs_.front.at(index), hung_up)) {
     sockets_.set_muted(index, true);  // What the peer has sent is still read, at its rate.
   } else if (hung_up) {
     closer_.failed(index);

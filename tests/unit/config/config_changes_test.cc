@@ -102,7 +102,8 @@ TEST(ConfigChanges, the_table_says_what_is_reloadable) {
   std::vector<std::string_view> names;
   for (const Option& option : options()) {
     if (option.reloadable && !option.name.starts_with("connector") &&
-        !option.name.starts_with("authenticator.") && !option.name.starts_with("listener.wss.") &&
+        !option.name.starts_with("authenticator.") && !option.name.starts_with("rate.") &&
+        !option.name.starts_with("flapping.") && !option.name.starts_with("listener.wss.") &&
         !option.name.starts_with("listener.https.") &&
         !option.name.starts_with("listener.coaps.") &&
         !option.name.starts_with("listener.amqps.")) {

@@ -66,6 +66,15 @@ TEST(Rates, let_a_burst_pass_and_then_one_message_at_a_time) {
   EXPECT_EQ(world.metric("godwit_rate_slowed_clients"), 0);
 }
 
+TEST(Rates, are_reached_with_twenty_wake_ups_a_second) {
+  RatedWorld world({.messages = {200}});
+  TestClient& client = world.log_in("a");
+  world.flood(client, 500);
+  world.advance(seconds(1));
+  EXPECT_EQ(client.packets.size(), 400U);
+  EXPECT_LE(world.metric("godwit_rate_delays_total"), 21);
+}
+
 TEST(Rates, are_reached_with_the_smallest_burst) {
   RatedWorld world({.messages = {1'000, 1}});
   TestClient& client = world.log_in("a");
