@@ -25,9 +25,10 @@ class Round(contextlib.ExitStack):
 
     SIDE = "gateway"
 
-    def __init__(self, scenes, path, port, tokens):
+    def __init__(self, scenes, path, port, tokens, wait_until_absent):
         super().__init__()
         self.scene, self.port = scenes[self.SIDE], port
+        self.wait_until_absent = wait_until_absent
         of_witness, self.token, self.later_token = tokens
         self.case = self.scene["paths"][path]
         self.name = f"round{next(NUMBERS)}"
@@ -187,6 +188,7 @@ class Amqp(Round):
 
     def queued(self):
         self.connect(self.token).receiver(self.filter, self.name).detach()
+        self.wait_until_absent(self.name)
         self.publish_all()
         return self.until_marker(self.subscribe(self.later_token, self.name))
 
@@ -230,6 +232,7 @@ class Coap(Round):
         observers = self.observe(self.token, self.case["topics"])
         for device, target, response in observers.values():
             device.request(coap.GET, target, observe=1, token=response.token).expect("2.05")
+        self.wait_until_absent(self.name)
         self.publish_all()
         return self.notified(self.observe(self.later_token, observers))
 

@@ -50,6 +50,14 @@ class Model(IdentityTest):
                                      for permission, _, what, topic in standing["rules"]]
         return self.signer.token(user, roles=standing["roles"], acl=acl, **standing["attributes"])
 
+    def wait_until_absent(self, name):
+        """A gateway answers before the shard knows that its client has left."""
+        def states():
+            sessions = json.loads(self.godwit.ctl("sessions", "list", "--search", name, "--json"))["items"]
+            return {one["connected"] for one in sessions}
+
+        self.godwit.wait(lambda: states() == {False}, f"the absence of {name}")
+
     def test_every_path_of_every_protocol_agrees_with_the_model(self):
         chance, ports_of = random.Random(SEED), functools.cache(self.godwit.ports_of)
 
@@ -65,7 +73,7 @@ class Model(IdentityTest):
             for protocol in PROTOCOLS:
                 for path in protocol.PATHS:
                     with (self.subTest(f"{protocol.__name__} {path}", scene=scenes["mqtt"]["seed"]),
-                          protocol(scenes, path, port, tokens) as one):
+                          protocol(scenes, path, port, tokens, self.wait_until_absent) as one):
                         self.assertEqual(getattr(one, path)(), one.case["arriving"] or None, one.scene)
 
 
