@@ -187,11 +187,13 @@ class WireClient(RawClient):
             packet = self.receive()
             if packet.kind == mqtt.SUBACK and not asked:
                 asked = True
-                self.send_subscribe(marker)
+                self.send_subscribe(marker, qos=1)  # At QoS 0 it could pass the messages of a shard.
             elif packet.kind == mqtt.PUBREL:
                 self.acknowledge(mqtt.PUBCOMP, packet.packet_id)
                 open_ -= 1
             elif packet.kind == mqtt.PUBLISH and packet.topic == marker:
+                if packet.qos:
+                    self.acknowledge(mqtt.PUBACK, packet.packet_id)
                 seen = True
             elif packet.kind == mqtt.PUBLISH:
                 found.append(packet)
