@@ -12,7 +12,7 @@ namespace {
 constexpr char kAuthenticatorTag = 'A';
 constexpr char kRoleTag = 'r';
 constexpr char kRolesSourceTag = 'R';
-constexpr char kAttributeTag = 'n';  // Its value and its source follow.
+constexpr char kAttributeTag = 'n';  // The attribute's value and source follow.
 constexpr char kValueTag = 'v';
 constexpr char kValueSourceTag = 'V';
 constexpr char kRulesSourceTag = 'P';

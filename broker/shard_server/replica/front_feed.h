@@ -30,7 +30,7 @@ void tell_retained(ShardId shard, const shard::Effects& effects, std::uint16_t t
 struct FrontCopy {
   using Name = std::pair<TenantId, std::string>;
   std::map<Name, std::int64_t> routes;  // Number of subscriptions, by filter.
-  PackedMap retained = {};              // Its keys are those of `topic_key_of`.
+  PackedMap retained = {};              // `topic_key_of` makes the keys.
   bool has_unnamed_routes = false;      // `routes` has only the shared groups, as in an outline.
 };
 [[nodiscard]] std::string topic_key_of(const records::MessageRecord& message);
