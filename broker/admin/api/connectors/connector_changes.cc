@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "broker/admin/api/connectors/survey.h"
+#include "broker/admin/api/masked_urls.h"
 #include "broker/admin/api/routes/publishing.h"
 #include "broker/mqtt/text/connector_names.h"
 
@@ -46,13 +47,6 @@ Outcome<void> store_connector_record(const Call& call, std::string_view kind,
                      {{.topic = StoredAccess::key_of(kind, name),
                        .payload = text ? StoredAccess::value_of({name, *text}) : "",
                        .retain = true}});
-}
-
-// To store a definition that was shown with the mask of masked_urls.h would lose the real path.
-bool has_masked_url(const std::string& definition) {
-  const Json options = Json::parse(definition, nullptr, false);
-  return options.contains("url") && options.at("url").is_string() &&
-         options.at("url").get<std::string>().ends_with("/***");
 }
 
 // Returns the text to store.
