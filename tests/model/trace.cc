@@ -20,13 +20,14 @@ using std::chrono::seconds;
 constexpr Duration kStep = TimerWheel::kTick;
 constexpr std::uint32_t kActions = 24;
 
-ReferenceLimits draw_limits(std::minstd_rand& random, Under under) {
+ReferenceLimits draw_limits(std::minstd_rand& random, Under under, std::uint64_t seed) {
   ReferenceLimits limits{
       .under = under,
       .receive_maximum = 3,
       .send_window_max = static_cast<std::uint16_t>(random() % 2 == 0 ? 100 : 1 + random() % 3)};
   if (under == Under::kThreeNodes) {
     limits.lateness = Nodes::kLateness;
+    limits.has_highest_level = seed % 3 == 0;
   }
   if (random() % 3 == 0) {
     limits.queue_messages_max = 1 + random() % 4;
@@ -39,7 +40,7 @@ ReferenceLimits draw_limits(std::minstd_rand& random, Under under) {
   return limits;
 }
 
-std::unique_ptr<Broker> make_broker(const ReferenceLimits& limits, std::uint64_t seed) {
+std::unique_ptr<Broker> make_broker(const ReferenceLimits& limits) {
   session::SessionLimits of_sessions;
   of_sessions.receive_maximum = limits.receive_maximum;
   of_sessions.send_window_max = limits.send_window_max;
@@ -48,7 +49,7 @@ std::unique_ptr<Broker> make_broker(const ReferenceLimits& limits, std::uint64_t
   of_retained.bytes_max = limits.retained_bytes_max.value_or(of_retained.bytes_max);
   const testkit::WorldOptions options{.limits = of_sessions, .retained = of_retained};
   if (limits.under == Under::kThreeNodes) {
-    return std::make_unique<Nodes>(options, seed % 3 == 0);
+    return std::make_unique<Nodes>(options, limits.has_highest_level);
   }
   return std::make_unique<StoreNode>(options);
 }
@@ -59,9 +60,9 @@ Trace::Trace(std::uint64_t seed, Under under, Tell tell)
     : random_(
           static_cast<std::minstd_rand::result_type>(seed * 2'654'435'761U % 2'147'483'646U + 1)),
       tell_(std::move(tell)),
-      limits_(draw_limits(random_, under)),
+      limits_(draw_limits(random_, under, seed)),
       clients_(2 + chance(3)),
-      broker_(make_broker(limits_, seed)),
+      broker_(make_broker(limits_)),
       reference_(limits_, clients_.size(), broker_->now()) {}
 
 std::optional<std::string> Trace::play() {

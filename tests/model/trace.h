@@ -48,6 +48,7 @@ class Trace {
     bool is_over = false;  // Further packets would have no guaranteed order.
     std::set<std::uint16_t> qos2_ids;
     std::set<FilterIndex> filters;  // The talk has subscribed to these.
+    std::vector<PublishAction> publishes{};
   };
 
   void act();
@@ -108,6 +109,7 @@ class Trace {
   [[nodiscard]] bool is_retaining_bounded() const {
     return limits_.retained_messages_max < kTopics.size();
   }
+  [[nodiscard]] bool may_overtake(const PublishAction& publish) const;
   [[nodiscard]] TopicIndex draw_topic() { return static_cast<TopicIndex>(chance(kTopics.size())); }
 
   std::minstd_rand random_;

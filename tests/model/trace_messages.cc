@@ -34,8 +34,16 @@ void Trace::publish(std::size_t client) {
   if (ends_connection(client, publish)) {
     return;
   }
+  const auto aliases = clients_[client].aliases;
   if (v5 && chance(3) == 0) {
     draw_alias(clients_[client], publish);
+  }
+  if (may_overtake(publish)) {
+    clients_[client].aliases = aliases;
+    return;
+  }
+  if (talk_ != nullptr) {
+    talk_->publishes.push_back(publish);
   }
   if (publish.qos == Qos::kExactlyOnce) {
     clients_[client].opened[publish.packet_id] = publish;

@@ -1,5 +1,6 @@
 // A client sends several packets at once without waiting for answers. The packets of one connection
 // take effect in their order, whether a front or a shard holds the session.
+#include <algorithm>
 #include <array>
 
 #include "tests/model/trace.h"
@@ -26,6 +27,14 @@ void Trace::talk(std::size_t client) {
     broker_->send(connection, {});
   }
   compare();
+}
+
+// A RETAIN message passes the shard of its topic (P-24), so it has no order with other topics.
+bool Trace::may_overtake(const PublishAction& publish) const {
+  return talk_ != nullptr && limits_.has_highest_level && publish.qos != mqtt::Qos::kAtMostOnce &&
+         std::ranges::any_of(talk_->publishes, [&](const PublishAction& earlier) {
+           return earlier.topic != publish.topic && (earlier.retain || publish.retain);
+         });
 }
 
 }  // namespace godwit::model
