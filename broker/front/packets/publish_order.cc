@@ -67,6 +67,9 @@ bool PublishOrder::holds_publish(Connection& connection, const mqtt::Frame& fram
       connection.slot()->in_shard->arrived_before = count_ + 1;
     }
     waits = waits_for_exchanges(connection, last_of(Table::kExactlyOnce, hash), way.ordered, now);
+    if (way.ordered && !waits) {
+      last_exchange_of(connection).ordered = count_;
+    }
   } else if (qos == mqtt::Qos::kAtLeastOnce) {
     Last& last = last_of(Table::kAtLeastOnce, hash);
     waits = waits_for_acks(connection, way.ordered ? last.direct : last.ordered) ||
@@ -80,6 +83,17 @@ bool PublishOrder::holds_publish(Connection& connection, const mqtt::Frame& fram
     // them.
     waits = waits_for_acks(connection, last_of(Table::kAtLeastOnce, hash).ordered);
   }
+  connection.waits_for_shards = connection.waits_for_shards && waits;
+  return waits;
+}
+
+bool PublishOrder::holds_subscription(Connection& connection, const mqtt::Frame& frame,
+                                      Instant now) {
+  if (has_no_exchange(*connection.slot(), frame)) {
+    return false;
+  }
+  connection.waits_for_shards = true;  // A wait may end within this call.
+  const bool waits = waits_for_exchanges(connection, last_exchange_of(connection), false, now);
   connection.waits_for_shards = connection.waits_for_shards && waits;
   return waits;
 }
@@ -118,7 +132,7 @@ bool PublishOrder::waits_for_early(const Connection& connection, Last& last, boo
   return true;
 }
 
-// The publish cannot wait for a PUBCOMP, because the PUBREL may be behind it in the input.
+// The packet cannot wait for a PUBCOMP, because the PUBREL may be behind it in the input.
 bool PublishOrder::waits_for_exchanges(const Connection& connection, Last& last, bool ordered,
                                        Instant now) {
   const InShard& session = *connection.slot()->in_shard;
@@ -138,6 +152,10 @@ PublishOrder::Last& PublishOrder::last_of(Table table, std::size_t hash) {
     all.resize(kOrderTableSize);
   }
   return all[hash % kOrderTableSize];
+}
+
+PublishOrder::Last& PublishOrder::last_exchange_of(const Connection& connection) {
+  return last_of(Table::kExactlyOnce, connection.id.index.value());
 }
 
 void PublishOrder::resume(ConnectionId id) {

@@ -5,6 +5,9 @@
 // way. So only a change of the way stops a stream. Tables hold the number of the last publish on
 // each way, by a hash of those three. A collision only causes a needless wait.
 //
+// A SUBSCRIBE or UNSUBSCRIBE waits likewise for the client's RETAIN messages at QoS 2. Their PUBREC
+// is enough for SubscribeOrder, but it does not say that they have arrived.
+//
 // Only a cluster uses this class. Thread: the front's. Pure.
 #pragma once
 
@@ -39,8 +42,12 @@ class PublishOrder {
   // ResumeInput.
   [[nodiscard]] bool holds(Connection& connection, const mqtt::Frame& frame, Instant now) {
     constexpr unsigned kQosAndRetainBits = 0x07;
-    return frame.type == mqtt::PacketType::kPublish && (frame.flags & kQosAndRetainBits) != 0 &&
-           holds_publish(connection, frame, now);
+    if (frame.type == mqtt::PacketType::kPublish) {
+      return (frame.flags & kQosAndRetainBits) != 0 && holds_publish(connection, frame, now);
+    }
+    return (frame.type == mqtt::PacketType::kSubscribe ||
+            frame.type == mqtt::PacketType::kUnsubscribe) &&
+           holds_subscription(connection, frame, now);
   }
   // Ends a wait of OrderedPublishes. If its messages may not have arrived, the clients that wait
   // for their PUBACK are disconnected.
@@ -61,6 +68,8 @@ class PublishOrder {
   };
 
   [[nodiscard]] bool holds_publish(Connection& connection, const mqtt::Frame& frame, Instant now);
+  [[nodiscard]] bool holds_subscription(Connection& connection, const mqtt::Frame& frame,
+                                        Instant now);
   // These functions arrange for the connection to be resumed if they return true.
   [[nodiscard]] bool waits_for_acks(const Connection& connection, std::uint64_t last);
   [[nodiscard]] bool waits_for_early(const Connection& connection, Last& last, bool ordered,
@@ -68,6 +77,7 @@ class PublishOrder {
   [[nodiscard]] bool waits_for_exchanges(const Connection& connection, Last& last, bool ordered,
                                          Instant now);
   [[nodiscard]] Last& last_of(Table table, std::size_t hash);
+  [[nodiscard]] Last& last_exchange_of(const Connection& connection);  // On any topic.
   [[nodiscard]] bool is_a_shard_down(Instant now) const;
   void resume(ConnectionId id);
 

@@ -182,6 +182,35 @@ TEST_P(ClusterRetainedOrder, a_publish_that_is_resent_before_a_pubrel_keeps_its_
   }
 }
 
+TEST_P(ClusterRetainedOrder, a_publish_comes_back_in_front_of_an_unsubscribe) {
+  TestClient& client = cluster_.connect(2, "p", persistent_v5());
+  for (int topic = 0; topic < kTopicCount; ++topic) {
+    const std::string name = std::to_string(topic);
+    cluster_.subscribe(client, name, Qos::kAtLeastOnce);
+    push(client, topic, "a", true);
+    Bytes raw;
+    client.push(testkit::make_unsubscribe(raw, name));
+    pass_with_delay();
+    mend();
+    EXPECT_EQ(take_values(client), (Values{{name, "a"}}));
+  }
+}
+
+TEST_P(ClusterRetainedOrder, a_subscribe_behind_a_publish_reads_its_value) {
+  TestClient& client = cluster_.connect(2, "p", persistent_v5());
+  for (int topic = 0; topic < kTopicCount; ++topic) {
+    const std::string name = std::to_string(topic);
+    push(client, topic, "a", true);
+    Bytes raw;
+    client.push(testkit::make_subscribe(raw, name, {.qos = Qos::kAtLeastOnce}));
+    pass_with_delay();
+    mend();
+    const auto publishes = client.take_publishes();
+    ASSERT_EQ(publishes.size(), 1U) << name;
+    EXPECT_TRUE(publishes.front().retain) << name;
+  }
+}
+
 TEST_P(ClusterRetainedOrder, a_stream_is_read_without_waiting_for_commits) {
   TestClient& publisher = cluster_.connect(2, "p", persistent_v5());
   for (const std::string value : {"a", "b", "c"}) {
