@@ -13,7 +13,7 @@ namespace godwit::model {
 
 class Nodes final : public Broker {
  public:
-  // All effects of one packet, through the logs of several shards, are complete after this time.
+  // A packet takes effect in all shards within this time. A retained read may take as long again.
   static constexpr Duration kLateness = std::chrono::milliseconds(200);
 
   Nodes(const testkit::WorldOptions& options, bool raises_level) : cluster_(options) {

@@ -247,6 +247,9 @@ void Trace::subscribe(std::size_t client, const SubscribeAction& subscribe) {
     // The client's next publish may be retained before the subscription reads. It may also
     // arrive before the retained messages.
     talk_->is_over = subscribe.no_local || reference_.has_retained(subscribe.filter);
+  } else if (limits_.has_nodes() && reference_.has_retained(subscribe.filter)) {
+    // The read begins after the SUBACK. It takes two rounds of queries and another commit.
+    broker_->advance_to(broker_->now() + limits_.lateness);
   }
   reference_.subscribe(client, subscribe);
   compare();
