@@ -128,13 +128,16 @@ bool Reference::go_on(Session& session, Read& read) {
     read.next = static_cast<TopicIndex>(topic + 1);
     Message message = retained_.at(topic);
     message.qos = std::min(message.qos, read.qos);
-    const bool is_known_to_shard =
-        message.qos != mqtt::Qos::kAtMostOnce && read.seen_in_shard.contains(topic);
-    if (read.seen_live.contains(topic) || is_known_to_shard) {
+    if (read.seen_live.contains(topic)) {
       continue;
     }
+    if (message.qos != mqtt::Qos::kAtMostOnce) {
+      --rest;  // The front fills the slice without knowing what the shard will leave out.
+      if (read.seen_in_shard.contains(topic)) {
+        continue;
+      }
+    }
     message.identifiers = read.identifiers;
-    rest -= message.qos == mqtt::Qos::kAtMostOnce ? 0 : 1;
     deliver(session, message);
     session.takes_retained =
         session.takes_retained || (message.qos != mqtt::Qos::kAtMostOnce && !session.queue.empty());
