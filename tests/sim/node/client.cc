@@ -88,6 +88,7 @@ void SimClient::publish(Message message, std::size_t filler) {
     return;  // The window is full.
   }
   message.publisher = plan_.name;
+  message.may_be_refused = plan_.may_lack_places;
   ledger_.say(std::move(message));
   if (*id != mqtt::kNoPacketId) {
     in_flight_[*id] = number;

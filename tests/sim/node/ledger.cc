@@ -14,6 +14,13 @@ bool matches(const std::string& filter, const std::string& topic) {
                        mqtt::TopicName::from_checked(topic));
 }
 
+// P-22: a client that misses a refusal resends the message, although a later one may be accepted.
+// PUBACKs keep their order, so it resends the later one too.
+bool may_be_accepted_after(const Message& earlier, const Message& later) {
+  return earlier.qos == mqtt::Qos::kAtLeastOnce && earlier.may_be_refused && earlier.repeated &&
+         later.repeated;
+}
+
 }  // namespace
 
 std::string payload_of(MessageNumber number, std::size_t filler) {
@@ -149,10 +156,13 @@ void Session::hear_live(const Message& message, MessageNumber number, bool dup) 
   }
   MessageNumber& newest = newest_[fmt::format("{} {} {}", message.publisher,
                                               static_cast<int>(message.qos), message.topic)];
-  if (number < newest) {
+  if (number >= newest) {
+    newest = number;
+  } else if (may_be_accepted_after(message, *ledger_->find(newest))) {
+    times_.erase(newest);  // Its resend follows this message, and is still owed.
+  } else {
     complain(fmt::format("got #{} after #{}", number, newest));
   }
-  newest = std::max(newest, number);
 }
 
 std::string Session::judge() const {

@@ -25,11 +25,12 @@ struct Message {
   std::string publisher;
   mqtt::Qos qos = mqtt::Qos::kAtMostOnce;
   bool is_will = false;
-  bool removes = false;        // Clears a retained message; has no payload and so no number.
-  bool repeated = false;       // Its publisher has sent it more than once.
-  bool must_not_come = false;  // A will whose client has sent DISCONNECT.
-  bool may_be_gone = false;    // It was not acknowledged when a process ended.
-  bool is_ordered = false;     // It has RETAIN, and is for kMixedTopic.
+  bool removes = false;         // Clears a retained message; has no payload and so no number.
+  bool repeated = false;        // Its publisher has sent it more than once.
+  bool must_not_come = false;   // A will whose client has sent DISCONNECT.
+  bool may_be_gone = false;     // It was not acknowledged when a process ended.
+  bool is_ordered = false;      // It has RETAIN, and is for kMixedTopic.
+  bool may_be_refused = false;  // The broker may answer an attempt with 0x97.
 };
 
 // Messages under these topics are retained. Each has one client who writes to it.

@@ -5,6 +5,7 @@
 
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "tests/testkit/broker_cluster.h"
@@ -136,6 +137,36 @@ TEST_F(ClusterRetainedLimit, is_for_new_topics_only) {
   EXPECT_EQ(answer_to(0, "new", "x"), ReasonCode::kSuccess);
   taken.insert("new");
   expect_everywhere(taken);
+}
+
+// P-22: the client has read no answer, so it resends a refused message and an accepted one.
+TEST_F(ClusterRetainedLimit, gives_a_refused_message_the_place_of_its_resend) {
+  publish_at_once("t/", Qos::kAtLeastOnce);
+  cluster_.kill(2);
+  cluster_.options().retained.messages_max = 1000;
+  cluster_.start(2);
+  cluster_.pass(std::chrono::seconds(10));
+  for (const auto& [qos, order] :
+       {std::pair(Qos::kAtLeastOnce, "212"), std::pair(Qos::kExactlyOnce, "21")}) {
+    const std::string topic = std::string("new/") + order;
+    TestClient& reader = cluster_.connect(1, "reader", ConnectSpec{});
+    cluster_.subscribe(reader, topic, qos);
+    for (const bool is_resend : {false, true}) {
+      TestClient& writer = cluster_.connect(is_resend ? 2 : 0, topic, testkit::persistent_v5());
+      for (mqtt::Publish publish :
+           {make_publish(topic, "1", qos, 1, true), make_publish(topic, "2", qos, 2)}) {
+        publish.dup = is_resend;
+        writer.push(publish);
+      }
+      cluster_.pass(kSoon);
+      writer.drop();
+    }
+    std::string arrived;
+    for (const mqtt::Publish& publish : reader.take_publishes()) {
+      arrived += as_text(publish.payload);
+    }
+    EXPECT_EQ(arrived, order);
+  }
 }
 
 // The limit was lowered since, and not yet on all nodes.
