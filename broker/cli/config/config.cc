@@ -15,6 +15,7 @@ int run_command(const ConfigCheckCommand& command) {
     return config::report(loaded.error());
   }
   config::print_warnings(*loaded);
+  config::print_warnings(config::files_folder_warnings(loaded->config));
   Problems problems = config::check_connector_files(loaded->config, loaded->origins);
   if (const Result<void> usable = config::check_data_folder(loaded->config); !usable) {
     problems.push_back(usable.error());

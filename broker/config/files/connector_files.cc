@@ -1,5 +1,7 @@
 #include "broker/config/files/connector_files.h"
 
+#include <filesystem>
+
 #include "base/os/user_file.h"
 #include "broker/config/options/table.h"
 
@@ -24,6 +26,16 @@ Problems check_connector_files(const Config& config, const Origins& origins) {
     }
   }
   return problems;
+}
+
+std::vector<std::string> files_folder_warnings(const Config& config) {
+  const std::string& folder = config.connector_settings.files_folder;
+  std::error_code error;
+  if (folder.empty() || config.cluster.is_edge() || std::filesystem::is_directory(folder, error)) {
+    return {};
+  }
+  return {"connectors.files_folder " + folder + ": " + (error ? error.message() : "is no folder") +
+          "; a connector that names a file in it fails on this node"};
 }
 
 }  // namespace godwit::config

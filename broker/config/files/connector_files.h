@@ -2,6 +2,9 @@
 // fails `godwit config check` but does not stop the start.
 #pragma once
 
+#include <string>
+#include <vector>
+
 #include "base/result.h"
 #include "broker/config/config.h"
 #include "broker/config/sources/origins.h"
@@ -9,5 +12,8 @@
 namespace godwit::config {
 
 [[nodiscard]] Problems check_connector_files(const Config& config, const Origins& origins);
+
+// A missing `connectors.files_folder` is only a warning, because no connector may need it yet.
+[[nodiscard]] std::vector<std::string> files_folder_warnings(const Config& config);
 
 }  // namespace godwit::config

@@ -196,6 +196,15 @@ Result<Certificates, Problems> load_certificates(const Config& config,
   if (!problems.empty()) {
     return fail(std::move(problems));
   }
+  if (certificates.cluster.judged != nullptr) {
+    // This is no error, because the other nodes may trust other authorities than this one.
+    const auto& texts = certificates.cluster.texts;
+    if (auto warning =
+            net::issuer_warning({.pem = texts.certificate, .name = config.cluster.certificate_file},
+                                {.pem = texts.cluster_ca, .name = config.cluster.ca_file})) {
+      certificates.warnings.push_back(std::move(*warning));
+    }
+  }
   return certificates;
 }
 

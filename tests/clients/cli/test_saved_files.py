@@ -104,6 +104,34 @@ class SavedFiles(TlsTest):
         self.assertEqual(done.returncode, 0)
         self.assertRegex(done.stderr, "^godwit: warning: .*has expired")
 
+    def test_a_certificate_that_other_nodes_would_refuse_is_named(self):
+        def warnings_of(certificate, *issuers):
+            chain = [*(pathlib.Path(one.certificate).read_text() for one in issuers), certificate.text()]
+            (self.folder / "chain.pem").write_text("".join(chain))
+            members = [f"127.0.0.1:{port}" for port in (7001, 7002, 7003)]
+            cluster = table("cluster", id="1f" * 16, self=members[0], members=" ".join(members), key_file=certificate.key,
+                            certificate_file="chain.pem", ca_file=self.authority.certificate)
+            done = self.check_config((OPEN + cluster).encode())
+            self.assertEqual(done.returncode, 0, done.stderr)
+            return done.stderr
+
+        refused = r"^godwit: warning: \S*chain.pem: a peer that trusts \S*ca.pem refuses this certificate: "
+        foreign = certificates.Authority(self.folder, "foreign")
+        issuing = certificates.Authority(self.folder, "issuing", issuer=self.authority)
+        stranger, member = foreign.issue("stranger"), issuing.issue("member")
+        self.assertEqual(warnings_of(self.server), "")
+        self.assertEqual(warnings_of(member, issuing), "")
+        self.assertRegex(warnings_of(member), refused + "unable to get local issuer")
+        self.assertRegex(warnings_of(stranger), refused)
+        self.assertRegex(warnings_of(stranger, foreign), refused)
+
+    def test_a_missing_folder_for_the_files_of_connectors_is_named(self):
+        for folder, warning in ((".", "^$"), ("absent", "files_folder .*absent: No such file"),
+                                ("ca.pem", "files_folder .*ca.pem: is no folder")):
+            done = self.check_config((OPEN + table("connectors", files_folder=folder)).encode())
+            self.assertEqual(done.returncode, 0, done.stderr)
+            self.assertRegex(done.stderr, warning)
+
     def test_der_and_a_chain_that_begins_with_its_ca(self):
         der = certificates.Certificate(str(self.folder / "a.cer"), str(self.folder / "a.der"))
         for kind, source, to in (("x509", self.server.certificate, der.certificate),

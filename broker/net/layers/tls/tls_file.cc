@@ -104,6 +104,18 @@ std::string name_text(const X509_NAME* name) {
   return text.data();
 }
 
+// The stack is empty if the text is broken.
+OpensslPointer<STACK_OF(X509)> certificate_stack(const TlsText& text) {
+  OpensslPointer<STACK_OF(X509)> stack(sk_X509_new_null());
+  CHECK(stack != nullptr);
+  if (auto certificates = parse_certificates(text)) {
+    for (OpensslPointer<X509>& one : *certificates) {
+      CHECK(sk_X509_push(stack.get(), one.release()) > 0);
+    }
+  }
+  return stack;
+}
+
 }  // namespace
 
 Result<std::optional<std::string>> pem_of_der(std::string_view bytes, const std::string& name) {
@@ -198,6 +210,24 @@ std::vector<std::string> date_warnings(const TlsText& text, std::int64_t now_sec
     }
   }
   return warnings;
+}
+
+std::optional<std::string> issuer_warning(const TlsText& chain, const TlsText& authorities) {
+  const auto shown = certificate_stack(chain);
+  const auto trusted = certificate_stack(authorities);
+  const OpensslPointer<X509_STORE_CTX> check(X509_STORE_CTX_new());
+  CHECK(check != nullptr);
+  CHECK(X509_STORE_CTX_init(check.get(), nullptr, sk_X509_value(shown.get(), 0), shown.get()) == 1);
+  X509_STORE_CTX_set0_trusted_stack(check.get(), trusted.get());
+  X509_STORE_CTX_set_flags(check.get(), X509_V_FLAG_NO_CHECK_TIME);
+  const bool is_trusted = X509_verify_cert(check.get()) == 1;
+  ERR_clear_error();
+  if (is_trusted) {
+    return std::nullopt;
+  }
+  return fmt::format("{}: a peer that trusts {} refuses this certificate: {}", chain.name,
+                     authorities.name,
+                     X509_verify_cert_error_string(X509_STORE_CTX_get_error(check.get())));
 }
 
 }  // namespace godwit::net

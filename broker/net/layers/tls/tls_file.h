@@ -30,4 +30,9 @@ namespace godwit::net {
 inline constexpr std::size_t kDateWarningsMax = 8;
 [[nodiscard]] std::vector<std::string> date_warnings(const TlsText& text, std::int64_t now_seconds);
 
+// Returns a sentence if the chain, whose leaf comes first, leads to none of the authorities. It
+// leaves dates to `date_warnings`.
+[[nodiscard]] std::optional<std::string> issuer_warning(const TlsText& chain,
+                                                        const TlsText& authorities);
+
 }  // namespace godwit::net
