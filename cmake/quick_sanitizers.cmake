@@ -10,6 +10,10 @@ set(GODWIT_UNOPTIMISED_LIBRARIES room_admin room_cli room_config room_door room_
                                  room_http room_net room_node room_os room_otlp
                                  room_peer room_transport room_rocksdb seeds_testkit layers_testkit
                                  fuzz_replay_main folders_testkit room_coap coap_testkit
+                                 room_amqp room_bridge room_chain room_child room_connector
+                                 room_fetch room_http_login room_jwt room_kafka room_login
+                                 room_postgresql room_rabbitmq room_runner room_sql_login
+                                 room_transfer room_webhook
 )
 
 # A precompiled header names its build folder, so the compiler cache must neither store it nor

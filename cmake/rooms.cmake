@@ -9,7 +9,7 @@
 #   add_room_test(<room> [LABELS …] SOURCES … MAY_USE <rooms> PACKAGES <targets>)
 #   add_test_suite(<name> [LABELS …] SOURCES … MAY_USE <rooms> PACKAGES <targets>)
 #   add_testkit(<name> SOURCES … HEADERS … MAY_USE <rooms> PACKAGES <targets>)
-#   add_simulator(<name> SOURCES … MAY_USE <rooms> PACKAGES <targets> TEST <test> SEEDS <count>)
+#   add_simulator(<name> SOURCES … MAY_USE <rooms> PACKAGES <targets> [TEST <test> SEEDS <count>])
 #   add_fuzz_target(<name> SOURCES … MAY_USE <rooms>)
 #
 # A room is the static library room_<room>. What it may use is checked three times: its `#include`s
@@ -154,7 +154,7 @@ function(add_testkit name)
   )
 endfunction()
 
-# A program that searches seeds. The CTest test plays a few, so that the sanitizers see them too.
+# A program that searches seeds. With TEST, the gate also builds it with ASan and plays a few.
 function(add_simulator name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "TEST;SEEDS" "")
   add_room_executable(${name} SEARCHES ${arg_UNPARSED_ARGUMENTS} PACKAGES fmt::fmt Threads::Threads)

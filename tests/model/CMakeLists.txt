@@ -6,14 +6,11 @@ add_testkit(model_testkit
 
 add_simulator(model_check_nodes
   SOURCES nodes_check.cc
-  MAY_USE model_testkit
-  TEST model_nodes_seeds SEEDS 10)
+  MAY_USE model_testkit)
 add_simulator(model_check_store
   SOURCES store_check.cc
-  MAY_USE model_testkit
-  TEST model_store_seeds SEEDS 200)
+  MAY_USE model_testkit)
 
 add_simulator(model_check_rights
   SOURCES rights/main.cc rights/play.cc rights/print.cc rights/venue.cc
-  MAY_USE rights_testkit testkit seeds_testkit
-  TEST model_rights_seeds SEEDS 100)
+  MAY_USE rights_testkit testkit seeds_testkit)

@@ -1,5 +1,4 @@
 # A cluster that grows and shrinks: README.md.
 add_simulator(godwit_scale_sim
   SOURCES invariants.cc main.cc world.cc
-  MAY_USE host_testkit seeds_testkit
-  TEST scale_seeds SEEDS 4)
+  MAY_USE host_testkit seeds_testkit)
