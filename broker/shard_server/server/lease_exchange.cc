@@ -215,13 +215,16 @@ void LeaseExchange::look_at_readiness(Instant now) {
   for (KnownShard& known : shards_.known()) {
     const ShardId shard = known.id();
     Instant& led = last_led_[shard.value()];
-    const bool has_leader = shards_.leadership(shard) != nullptr || shards_.leader_of(shard);
+    const bool leads = shards_.leadership(shard) != nullptr;
+    const bool has_leader = leads || shards_.leader_of(shard);
     led = has_leader ? now : led;
     const bool serves = has_leader && is_fresh(shard, now) && has_caught_up(shard, now);
     const bool pauses = held_.may_own(shard, now) && now < led + kElectionGrace;
     const bool is_spared = !serves && held_.may_skip(shard, now) && !known.witnesses().empty();
     const bool is_down = is_spared && !held_.may_own(shard, now);
-    known.client().set_down(is_down, router_.to_fronts());
+    // A leader gives nothing up, because only a next one would match its due wills again (P-5).
+    // It soon has a lease, or steps down.
+    known.client().set_down(is_down && !leads, router_.to_fronts());
     down += is_down ? 1 : 0;
     // A node that a pause has made unready recovers although a shard stays down.
     is_ready_ = is_ready_ && (serves || is_down || (was_ready && (pauses || is_spared)));

@@ -101,6 +101,36 @@ TEST_F(Outage, a_plain_message_does_not_overtake_a_retained_one_that_waits_for_a
   EXPECT_EQ(received(reader), (Texts{"1", "2"}));
 }
 
+// P-5: the will becomes due after the stall. The lease ends before the followers answer again, and
+// they answer just before the leader would step down.
+TEST_F(Outage, a_leader_that_outlasts_its_own_lease_publishes_a_due_will) {
+  const auto delay_frames = [&](Duration delay) {
+    for (std::size_t place = 0; place < kEdgePlace; ++place) {
+      cluster_.delay_frames_to(place, delay);
+    }
+  };
+  const std::size_t leader = leader_of(0);
+  TestClient& reader = cluster_.connect(third_, "reader", persistent_v5());
+  cluster_.subscribe(reader, "will", mqtt::Qos::kAtLeastOnce);
+  const std::string name = name_in(0);
+  TestClient& device =
+      cluster_.connect(third_, name, {.will = WillSpec{.qos = mqtt::Qos::kAtLeastOnce}});
+  reader.drop();
+  const auto term = server(leader).shards().core(ShardId(0)).term();
+  cluster_.delay_frames_to(leader, std::chrono::milliseconds(600));
+  device.drop();
+  cluster_.pass(std::chrono::milliseconds(300));
+  delay_frames(std::chrono::minutes(1));  // No other leader is elected.
+  cluster_.stall(leader, std::chrono::milliseconds(4'200));
+  delay_frames(std::chrono::milliseconds(300));
+  pass(1);
+  delay_frames({});
+  pass(10);
+  ASSERT_EQ(server(leader).shards().core(ShardId(0)).term(), term);
+  ASSERT_EQ(received(cluster_.connect(third_, "reader", persistent_v5())), Texts{"gone"});
+  cluster_.connect(third_, name, {});
+}
+
 TEST_F(Outage, two_nodes_apart_send_no_suback_while_the_others_serve_without_them) {
   TestClient& publisher = client(third_, 1);
   cluster_.split(one_, other_);
