@@ -223,8 +223,14 @@ void BatchExchange::read_as_leader(NodeId from, PeerBatch& peer_batch) {
 // skipped. It will ask to attach and resend everything in order.
 Leadership* BatchExchange::listening_to(NodeId node, ShardId shard) {
   Leadership* leadership = needs_.shards.leadership(shard);
-  const bool listens = leadership != nullptr && (leadership->processes().find(node) != nullptr ||
-                                                 planted(Mutant::kHearsTheUnwelcome));
+  if (leadership == nullptr || planted(Mutant::kHearsTheUnwelcome)) {
+    return leadership;
+  }
+  // An attach request is not enough. It may be as late as the publishes behind it, whose clients
+  // have moved to other nodes since (P-22).
+  const AttachedProcess* process = leadership->processes().find(node);
+  const bool listens = process != nullptr && (process->attachment != records::Attachment() ||
+                                              leadership->is_attached(node));
   return listens ? leadership : nullptr;
 }
 
