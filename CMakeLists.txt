@@ -2,7 +2,7 @@ cmake_minimum_required(VERSION 3.25)
 # project() would make this version that of a parent project that has none.
 set(parent_version "${CMAKE_PROJECT_VERSION}")
 # Between two releases this is the number of the next one (docs/operations/releases.md).
-project(godwit VERSION 0.3.0 DESCRIPTION "A clustered MQTT broker" LANGUAGES CXX)
+project(godwit VERSION 0.4.0 DESCRIPTION "A clustered MQTT broker" LANGUAGES CXX)
 if(NOT PROJECT_IS_TOP_LEVEL AND parent_version STREQUAL "")
   foreach(part "" _MAJOR _MINOR _PATCH _TWEAK)
     unset(CMAKE_PROJECT_VERSION${part} CACHE)

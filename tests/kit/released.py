@@ -15,7 +15,8 @@ from kit.broker import TOP
 
 FIRST_RELEASE = "59292b3"
 SECOND_RELEASE = "2cb411c"
-VERSIONS = {FIRST_RELEASE: "0.1.0", SECOND_RELEASE: "0.2.0"}
+THIRD_RELEASE = "a6f98719"
+VERSIONS = {FIRST_RELEASE: "0.1.0", SECOND_RELEASE: "0.2.0", THIRD_RELEASE: "0.3.0"}
 
 
 def _candidates(commit: str) -> Iterator[bytes]:
