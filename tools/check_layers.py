@@ -78,7 +78,7 @@ ROOMS = {
                   pure=False),
     "admin": Room(
         "broker/admin",
-        ("mqtt", "access", "session", "records", "shard", "front", "http", "connector"),
+        ("mqtt", "access", "session", "records", "shard", "front", "http", "connector", "membership"),
         ("nlohmann", "prometheus"),
         pure=False,
     ),

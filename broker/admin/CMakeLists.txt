@@ -29,7 +29,7 @@ add_room(admin
           metrics/metric_sums.h metrics/metrics_text.h metrics/process_metrics.h
           metrics/history.h metrics/sys_topics.h metrics/thread_times.h
           page/page.h
-  MAY_USE base mqtt access session records shard front http connector
+  MAY_USE base mqtt access session records shard front http connector membership
   PACKAGES fmt::fmt prometheus-cpp::core
   PUBLIC_PACKAGES nlohmann_json::nlohmann_json)
 

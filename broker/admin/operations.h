@@ -103,7 +103,7 @@ struct CopiesSet {
 inline constexpr const char* kNothingToRaise =
     "There is nothing to raise: storage.enabled is false.";
 
-// Says how far the rise to the highest feature level has come.
+// Says how far the rise to a feature level has come.
 struct LevelRise {
   std::uint32_t level = 0;  // The level before the call; 0 without a disk or a membership.
   bool has_begun = false;   // The rise can no longer be called off.

@@ -109,7 +109,8 @@ Node::Node(config::Loaded loaded, const Needs& needs, std::unique_ptr<ShardStore
                     return logins_.authenticators()->passwords.knows(name) ||
                            access_.state()->stored.users().find(name).has_value();
                   },
-              .can_store_grants = [this] { return shards_->cluster().has_scale_level(); },
+              .can_store_grants =
+                  [this] { return shards_->cluster().has(membership::Feature::kGrants); },
               .listener_names = config::listener_names(config_.listeners),
               .directory = config_.has_disk() ? config_.storage.directory : ""}),
       spans_(config_, files_.tracing_ca, needs.clock, needs.sink),
@@ -288,9 +289,8 @@ admin::ClusterFacts Node::cluster_page() const {
   admin::ClusterFacts page = shards_->cluster().snapshot()->page;
   page.role = config_.cluster.is_edge() ? "edge" : "storage";
   page.rebalancing = steering_ != nullptr && steering_->is_rebalancing();
-  if (const NodeStore* disk = store_->on_disk();
-      disk != nullptr && disk->plan().is_alone() && !disk->has_scale_mark()) {
-    page.available_level = membership::kScaleLevel;
+  if (store_->plan().is_alone() && shards_->cluster().level() < membership::kNewestLevel) {
+    page.available_level = membership::kNewestLevel;
   }
   return page;
 }

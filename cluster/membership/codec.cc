@@ -130,7 +130,7 @@ bool read_nodes(const v1::State& from, const Shape& shape, State& state) {
 bool read_edges(const v1::State& from, State& state) {
   state.last_edge = NodeId(from.last_edge());
   state.edge_changes = from.edge_changes();
-  const bool may_have_edges = is_edge(state.last_edge) && state.level() >= kScaleLevel;
+  const bool may_have_edges = is_edge(state.last_edge) && state.has(Feature::kEdgeNodes);
   if (std::cmp_greater(from.edges_size(), kEdgesMax) || state.edge_changes >= state.version ||
       (state.last_edge != NodeId() && !may_have_edges)) {
     return false;
@@ -170,7 +170,7 @@ bool read_ring(const v1::State& from, State& state) {
            (state.nodes.empty() ||
             state.nodes.back().place.value() <= kSeeds + kEverywhereNodesMax);
   }
-  if (state.level() < kScaleLevel || from.goals_size() != from.placement_size() ||
+  if (!state.has(Feature::kSpread) || from.goals_size() != from.placement_size() ||
       !read_indexes(from.ring(), state, state.ring)) {
     return false;
   }
@@ -219,9 +219,10 @@ bool read(const v1::State& from, const Shape& shape, State& state) {
          std::cmp_equal(from.placement_size(), shape.groups) && state.version > 0 &&
          state.version <= kNumberMax && state.last_node < kFirstEdgeNode && state.founders > 0 &&
          state.founders <= shape.seeds.size() &&
-         (state.stored_level == 0 || state.stored_level == kScaleLevel) &&
-         read(from.foundation(), state.foundation) && read_nodes(from, shape, state) &&
-         read_ring(from, state) && read_placement(from, state) && read_edges(from, state);
+         (state.stored_level == 0 || state.stored_level > kChangesLevel) &&
+         state.stored_level <= kNewestLevel && read(from.foundation(), state.foundation) &&
+         read_nodes(from, shape, state) && read_ring(from, state) && read_placement(from, state) &&
+         read_edges(from, state);
 }
 
 bool read_conditions(const std::string& from, std::size_t groups, std::vector<Condition>& to) {

@@ -4,6 +4,7 @@
 
 #include "base/check.h"
 #include "cluster/membership/contacts/founding.h"
+#include "cluster/membership/contacts/rise.h"
 #include "cluster/membership/mutant.h"
 
 namespace godwit::membership {
@@ -73,12 +74,13 @@ void Membership::ask_for(const Removal& removal, Instant now) {
 
 void Membership::ask_for_spread(Instant now) {
   spread_request_ends_ = now + kRemovalPatience;
-  promise_level();
+  promise_level(level_of(Feature::kSpread));
 }
 
-void Membership::promise_level() {
-  if (newest_ && !self_.is_edge && !needs_mark() && !hindrance_of_rising(*newest_, peers())) {
-    promised_level_ = kScaleLevel;
+void Membership::promise_level(std::uint32_t level) {
+  if (newest_ && !self_.is_edge && level > std::max(level_to_mark(), kChangesLevel) &&
+      !hindrance_of_rising(*newest_, peers(), level)) {
+    promised_level_ = level;
   }
 }
 
@@ -103,8 +105,8 @@ void Membership::see(LocalFacts facts, Instant now) {
     links_.look_for_lost(*newest_, self_.recopy_patience, now);
   }
   end_requests();
-  if (newest_ && !self_.is_edge && !needs_mark() && count_promises(*newest_, links_.peers()) > 0) {
-    promise_level();
+  if (newest_ && !self_.is_edge && level_to_mark() < kNewestLevel) {
+    promise_level(links_.highest_promise(*newest_));
   }
 }
 

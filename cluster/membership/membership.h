@@ -9,6 +9,7 @@
 // The class is pure, and its owner's thread uses it.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -31,8 +32,8 @@ struct Self {
   std::string zone;
   // The votes of a member move to other nodes when it has not reported for this long.
   Duration patience = std::chrono::minutes(1);
-  std::uint32_t known_level = kScaleLevel;  // Only a test pretends to be an earlier version.
-  std::uint32_t store_level = kFirstLevel;  // The store has this mark at the start.
+  std::uint32_t known_level = kNewestLevel;  // Only a test pretends to be an earlier version.
+  std::uint32_t store_level = kFirstLevel;   // The store has this mark at the start.
   bool is_edge = false;  // The node gets no replicas, and `disk` is new for each process.
   // An edge node is dropped when no storage node has heard it for this long.
   Duration edge_patience = std::chrono::minutes(1);
@@ -91,9 +92,9 @@ class Membership {
   void ask_for(const Removal& removal, Instant now);
   // Asks the meta leader to raise the feature level to kChangesLevel.
   void ask_for_level(Instant now) { level_request_ends_ = now + kRemovalPatience; }
-  // Begins the rise to kScaleLevel, unless a member hinders it (plan.h).
-  void promise_level();
-  // Asks the meta leader to spread the cluster, and begins the rise to kScaleLevel if that is due.
+  // Begins the rise to this level, unless a member hinders it (contacts/rise.h).
+  void promise_level(std::uint32_t level);
+  // Asks the meta leader to spread the cluster, and begins the rise that this may need.
   void ask_for_spread(Instant now);
   // Call it before `take_change`.
   void see(LocalFacts facts, Instant now);
@@ -112,10 +113,9 @@ class Membership {
 
   [[nodiscard]] const Self& self() const { return self_; }
   [[nodiscard]] const Record& record() const { return record_; }
-  // Returns whether the owner has to mark the store with kScaleLevel before it writes anything.
-  [[nodiscard]] bool needs_mark() const {
-    return !self_.is_edge &&
-           (promised_level_ >= kScaleLevel || (newest_ && newest_->level() >= kScaleLevel));
+  // Returns the level with which the owner has to mark the store before it writes anything, or 0.
+  [[nodiscard]] std::uint32_t level_to_mark() const {
+    return self_.is_edge ? 0 : std::max(promised_level_, newest_ ? newest_->stored_level : 0);
   }
   [[nodiscard]] Peers peers() const;
   // Returns the addresses that this node has to dial.

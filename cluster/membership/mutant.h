@@ -31,6 +31,8 @@ enum class Mutant : std::uint32_t {
   kDropsUnsettledReplica = 542,    // A replica is dropped before its vote has moved.
   kDropsWithTwoCopies = 543,       // A replica is dropped when only two voters have settled.
   kStopsWithReplicas = 544,        // A node that retires ends before its shards have moved.
+  kRisesDespiteEdge = 660,         // The level rises although an edge node does not know it.
+  kAdmitsOutdatedEdge = 661,       // An edge node is admitted that does not know the level.
 };
 
 }  // namespace godwit::membership

@@ -3,11 +3,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "cluster/membership/contacts/rise.h"
 #include "cluster/membership/mutant.h"
 #include "cluster/membership/removal.h"
 #include "cluster/membership/spread/moves.h"
 #include "cluster/membership/spread/roster.h"
-#include "cluster/membership/votes.h"
+#include "cluster/membership/voters/votes.h"
 
 namespace godwit::membership {
 
@@ -75,13 +76,15 @@ class Planner {
   }
 
   [[nodiscard]] std::optional<State> keep_promises() {
-    const std::size_t promises = state_.level() < kScaleLevel ? count_promises(state_, peers_) : 0;
-    if (promises == state_.nodes.size()) {
+    const auto [lowest, highest] = promises_of(state_, peers_);
+    const std::uint32_t level = std::max(state_.level(), kChangesLevel);
+    if (lowest > level && !hindrance_of_rising(state_, peers_, lowest)) {
       State next = state_;
-      next.stored_level = kScaleLevel;
+      next.store_level(lowest);
       return next;
     }
-    if (const auto wait = promises > 0 ? hindrance_of_rising(state_, peers_) : std::nullopt) {
+    if (const auto wait =
+            highest > level ? hindrance_of_rising(state_, peers_, highest) : std::nullopt) {
       wait_for(wait->obstacle, wait->address);
     }
     return std::nullopt;
@@ -403,7 +406,7 @@ class Planner {
       const Report* report = report_of(state_, peers_, node);
       return report != nullptr && report->needs_spread;
     };
-    return !state_.is_spread() && state_.level() >= kScaleLevel &&
+    return !state_.is_spread() && state_.has(Feature::kSpread) &&
            (state_.nodes.size() + applicants > kEverywhereNodesMax ||
             std::ranges::any_of(state_.nodes, asks) || std::ranges::any_of(state_.edges, asks)) &&
            has_nodes_to_spread(state_);
@@ -459,30 +462,6 @@ bool is_admitted(const State& state, const Node& node, const Report& applicant) 
   return node.disk == applicant.disk && !applicant.has_data &&
          is_edge(node.id) == applicant.is_edge &&
          (node.id.value() > state.founders || may_be_founder);
-}
-
-std::optional<Wait> hindrance_of_rising(const State& state, const Peers& peers) {
-  for (const Node& node : state.nodes) {
-    const Peer& peer = peer_at(peers, node.address);
-    if (const auto obstacle = obstacle_of(peer.contact)) {
-      return Wait{*obstacle, node.address};
-    }
-    if (!peer.report.knows(kScaleLevel) && !planted(Mutant::kRisesDespiteOutdated)) {
-      return Wait{Obstacle::kOutdated, node.address};
-    }
-    // Another process has the address, and says nothing about the member's store.
-    if (!is_member(state, node, peer.report)) {
-      return Wait{Obstacle::kSilent, node.address};
-    }
-  }
-  return std::nullopt;
-}
-
-std::size_t count_promises(const State& state, const Peers& peers) {
-  return static_cast<std::size_t>(std::ranges::count_if(state.nodes, [&](const Node& node) {
-    const Report* report = report_of(state, peers, node);
-    return report != nullptr && report->promised_level >= kScaleLevel;
-  }));
 }
 
 }  // namespace godwit::membership

@@ -4,21 +4,11 @@
 //
 // The plan gives a replica up only while the other replicas of its group are a majority that runs,
 // votes and has caught up (P-19). A wrong report can cost time or a copy, but no acknowledged
-// entry: each group changes its configuration through its own log (next_configuration.h).
-//
-// A cluster reaches kScaleLevel in two steps, so that no earlier version ever reads its formats.
-//
-//   1. Each member promises the level: it marks its store, which earlier versions refuse from then
-//      on, and reports that. The node that the operator asks begins, and the others follow it.
-//   2. When all members have promised, the plan puts the level into the state.
-//
-// A node uses the formats when it has stored that state. Every other member can store them by
-// then, even if it learns of the state later.
+// entry: each group changes its configuration through its own log (voters/next_configuration.h).
 //
 // The functions are pure.
 #pragma once
 
-#include <cstddef>
 #include <optional>
 
 #include "cluster/membership/contacts/edges.h"
@@ -43,23 +33,17 @@ struct Occasion {
 };
 
 // Each decision makes one kind of change, and the first of these that is possible: votes move
-// (votes.h), a member is replaced or renewed, a removal advances (removal.h), the cluster becomes
-// spread, nodes are added, the ring changes, replicas move (spread/moves.h), the feature level
-// rises, any number of edge nodes go and come.
+// (voters/votes.h), a member is replaced or renewed, a removal advances (removal.h), the cluster
+// becomes spread, nodes are added, the ring changes, replicas move (spread/moves.h), the feature
+// level rises, any number of edge nodes go and come.
 [[nodiscard]] Decision plan(const State& state, const Peers& peers, const Shape& shape,
                             Occasion occasion = {});
 
 // Returns whether three nodes stay and every group has three votes. A cluster becomes spread only
-// then, and only at kScaleLevel.
+// then, and only with Feature::kSpread.
 [[nodiscard]] bool has_nodes_to_spread(const State& state);
 
 // Returns whether the applicant at the node's address is that node, and only has to learn it.
 [[nodiscard]] bool is_admitted(const State& state, const Node& node, const Report& applicant);
-
-// Returns a member that does not report, or does not know kScaleLevel. No node promises then.
-[[nodiscard]] std::optional<Wait> hindrance_of_rising(const State& state, const Peers& peers);
-
-// Returns the number of members that report their promise of kScaleLevel.
-[[nodiscard]] std::size_t count_promises(const State& state, const Peers& peers);
 
 }  // namespace godwit::membership

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "cluster/membership/mutant.h"
-#include "cluster/membership/votes.h"
+#include "cluster/membership/voters/votes.h"
 
 namespace godwit::membership {
 

@@ -20,7 +20,7 @@ struct Record {
   NodeId node;                       // 0 for an applicant.
   std::optional<State> state;        // The newest state that the node knows; an applicant has none.
   bool has_data = false;             // The applicant ran alone, and brings its shards (founding.h).
-  std::uint32_t promised_level = 0;  // No version below this level opens the store (plan.h).
+  std::uint32_t promised_level = 0;  // No version below this level opens the store.
   // The storage nodes of this edge node have founded another cluster. This field is not stored.
   bool is_orphaned = false;
 

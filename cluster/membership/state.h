@@ -15,6 +15,7 @@
 
 #include "base/encoding/edge_ids.h"
 #include "base/ids.h"
+#include "cluster/membership/features.h"
 #include "cluster/raft/types/configuration.h"
 
 namespace godwit::membership {
@@ -27,19 +28,12 @@ inline constexpr std::size_t kNodesMax = 32;
 inline constexpr std::size_t kEverywhereNodesMax = 5;
 // An edge node has no replica, but streams to all other nodes.
 inline constexpr std::size_t kEdgesMax = 32;
-// A group has this many voters, or one in a cluster with fewer nodes (votes.h).
+// A group has this many voters, or one in a cluster with fewer nodes (voters/votes.h).
 inline constexpr std::size_t kVoters = 3;
 // The meta group of a spread cluster has up to this many.
 inline constexpr std::size_t kMetaVotersMax = 5;
 
 inline constexpr std::size_t kSeeds = 3;
-
-// The feature level of a cluster says what its nodes may rely on. An upgrade does not raise it, so
-// a cluster can be rolled back. The second level comes with the first use of a feature, and the
-// third at an operator's command (plan.h).
-inline constexpr std::uint32_t kFirstLevel = 1;    // Every version knows the cluster.
-inline constexpr std::uint32_t kChangesLevel = 2;  // The first release cannot be a node.
-inline constexpr std::uint32_t kScaleLevel = 3;    // Large payloads are stored once on a node.
 
 // An Address is the "name:port" of a node. A new node takes it over from a lost one.
 using Address = std::string;
@@ -96,8 +90,8 @@ struct State {
   NodeId last_node;            // The highest id that a storage node has ever got.
   std::vector<Node> nodes;     // The storage nodes, in the order of their places.
   std::vector<raft::Configuration> placement;  // The target of each group, by its id.
-  std::uint32_t stored_level = 0;              // It is 0 below kScaleLevel.
-  std::vector<Node> edges;                     // In the order of their ids. They need kScaleLevel.
+  std::uint32_t stored_level = 0;              // It is 0 up to kChangesLevel.
+  std::vector<Node> edges;                     // In the order of their ids.
   NodeId last_edge;                // The highest id that an edge node has ever got, or 0.
   std::uint64_t edge_changes = 0;  // So many versions have changed nothing but the edge nodes.
   // The ring orders the storage nodes of a spread cluster (spread/ring.h). It lacks those that
@@ -133,6 +127,9 @@ struct State {
     }
     return version == 1 && founders == kVoters ? kFirstLevel : kChangesLevel;
   }
+  [[nodiscard]] bool has(Feature feature) const { return has_feature(level(), feature); }
+  // The first two levels follow from other fields, so they are not stored.
+  void store_level(std::uint32_t level) { stored_level = level > kChangesLevel ? level : 0; }
 
   friend bool operator==(const State&, const State&) = default;
 };

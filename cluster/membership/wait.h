@@ -30,7 +30,7 @@ enum class Obstacle : std::uint8_t {
   kHasData,         // The node ran alone, and another node has data too.
   kOnlyVote,        // The node has lost the only voting replica of a group.
   kEdgesFull,       // The node is an edge applicant, and the cluster has kEdgesMax edge nodes.
-  kLowLevel,        // The node is an edge applicant, and the cluster is below kScaleLevel.
+  kLowLevel,        // The node is an edge applicant, and the feature level is too low.
   kStorageAddress,  // An edge node runs at the address of a seed or of a storage node.
   kRingFull,        // The node is an applicant, and the spread cluster has kNodesMax nodes.
 };

@@ -51,7 +51,7 @@ struct Common {
   }
 
   [[nodiscard]] bool has_pulses_with(const Identity& other) const {
-    return std::min(settings.self.features.max, other.features.max) >= kPulseLevel;
+    return std::min(settings.self.versions.max, other.versions.max) >= kPulseVersion;
   }
 
   // At this time, all links and incoming streams check their deadlines.

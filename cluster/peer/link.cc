@@ -98,7 +98,7 @@ Result<void, Refusal> Link::greeted(const Hello& hello) {
       common_.probe.peer_is_up(as_);
       common_.log.info("peer_up", {{"address", address_}});
     }
-    common_.receiver.peer_up(known_peer(), accepted->level);
+    common_.receiver.peer_up(known_peer(), accepted->version);
   }
   return {};
 }

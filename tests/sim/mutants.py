@@ -39,7 +39,7 @@ OF_MEMBERSHIP = range(500, 520)  # These bugs need disks that vanish.
 OF_SCALING = range(520, 540)  # These bugs need nodes that come and go.
 OF_SPREADING = range(541, 560)  # These bugs need replicas that move.
 # These bugs need a script of a cluster, most of them with edge nodes, witnesses or workers.
-OF_CLUSTER_SCENARIOS = {369, 393, *range(610, 620), *range(650, 660)}
+OF_CLUSTER_SCENARIOS = {369, 393, *range(610, 620), *range(650, 670)}
 OF_STORMS = {395, 427}  # These bugs need a load that makes a node slow.
 OF_THE_STORE = {422, 423}  # These bugs show without any fault, in a single node with its store.
 # These bugs run only when they are named. They take tens of thousands of seeds or are never found,

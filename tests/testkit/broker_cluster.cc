@@ -39,10 +39,10 @@ BrokerCluster::BrokerCluster(const WorldOptions& options, const shard_server::Se
   pass(kUntilReady);
 }
 
-void BrokerCluster::raise_level() {
+void BrokerCluster::raise_level(std::uint32_t level) {
   for (const auto& one : nodes_) {
     if (one != nullptr) {
-      one->shards().server().members().promise_level();
+      one->shards().server().members().promise_level(level);
     }
   }
   pass(std::chrono::seconds(2));

@@ -21,8 +21,8 @@ class BrokerCluster {
   explicit BrokerCluster(const WorldOptions& options = {},
                          const shard_server::ServerLimits& limits = {});
 
-  // Raises the cluster to membership::kScaleLevel.
-  void raise_level();
+  // Asks all nodes for this feature level, and gives them the time to rise.
+  void raise_level(std::uint32_t level = membership::kNewestLevel);
   // Raises the level, asks for three copies of each shard, and calls `await_moves`.
   void spread();
   // Lets time pass until all storage nodes that run are ready, and no replica has to move.

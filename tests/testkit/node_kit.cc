@@ -275,9 +275,7 @@ void NodeKit::turn_alone() {
 }
 
 void NodeKit::write(std::vector<replica::CommitWork> work) {
-  if (server_->members().needs_mark()) {
-    disk_level_ = membership::kScaleLevel;
-  }
+  disk_level_ = std::max(disk_level_, server_->members().level_to_mark());
   move_behind(gathered_, work);
 }
 

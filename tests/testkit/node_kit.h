@@ -45,7 +45,7 @@ struct Disk {
   bool may_be_damaged = false;   // A start that finds damage is no problem.
   // This stands for the file FORMAT. A node alone runs at this feature level.
   std::uint32_t level = membership::kFirstLevel;
-  std::uint32_t known_level = membership::kScaleLevel;  // That of the next process.
+  std::uint32_t known_level = membership::kNewestLevel;  // That of the next process.
   storage::LossyStore store;
   storage::MemoryMarkerStore markers;
   // Index of the first unreadable row among those that the state is read from; empty means none.
@@ -79,13 +79,13 @@ class FaultyStore final : public storage::Store {
 // Returns options with short logs, so that replicas that lag need snapshots.
 [[nodiscard]] replica::DriverOptions test_driver_options();
 
-// A third of a simulator's seeds play at feature level 3, with limits so small that its messages
+// A third of a simulator's seeds play at the newest level, with limits so small that its messages
 // have payloads of several pieces and go in slices, and with the delays of a real node. Every
 // second seed has two or three workers.
 [[nodiscard]] constexpr bool plays_at_scale(std::uint64_t seed) { return seed % 3 == 2; }
 [[nodiscard]] ServerLimits limits_of_seed(std::uint64_t seed);
 [[nodiscard]] constexpr std::uint32_t level_of_seed(std::uint64_t seed) {
-  return plays_at_scale(seed) ? membership::kScaleLevel : membership::kFirstLevel;
+  return plays_at_scale(seed) ? membership::kNewestLevel : membership::kFirstLevel;
 }
 // Returns a record of a shard's state with its payload in it.
 [[nodiscard]] std::string whole(const ShardServer& server, ByteView record);

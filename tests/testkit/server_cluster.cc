@@ -123,9 +123,9 @@ void ServerCluster::start_edge(std::size_t node) {
 
 bool ServerCluster::raise_level() {
   return until([&] {
-    server(all().front()).members().promise_level();
+    server(all().front()).members().promise_level(membership::kNewestLevel);
     return std::ranges::all_of(all(), [&](std::size_t node) {
-      return server(node).shards().identity().level >= membership::kScaleLevel;
+      return server(node).shards().identity().level >= membership::kNewestLevel;
     });
   });
 }

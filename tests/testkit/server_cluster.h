@@ -43,9 +43,9 @@ class ServerCluster {
   [[nodiscard]] bool stops(std::size_t node) const { return runs(node) && ends_by_[node]; }
   // The node does not run afterwards if it has refused its disk. It also ends when it is replaced.
   void start(std::size_t node);
-  // Makes a place from kNodes on that of an edge node, and starts it. It needs kScaleLevel.
+  // Makes a place from kNodes on that of an edge node, and starts it. It needs kNewestLevel.
   void start_edge(std::size_t node);
-  // Returns false if the cluster does not reach membership::kScaleLevel.
+  // Returns false if the cluster does not reach membership::kNewestLevel.
   bool raise_level();
   // Gives a node that does not run an empty disk, and returns its former one.
   Disk swap_disk(std::size_t node);

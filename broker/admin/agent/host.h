@@ -18,6 +18,7 @@
 #include "broker/admin/operations.h"
 #include "broker/front/front.h"
 #include "broker/shard/shard.h"
+#include "cluster/membership/features.h"
 
 namespace godwit::admin {
 
@@ -108,8 +109,8 @@ class Host {
   // This one blocks for some 20 ms.
   [[nodiscard]] virtual Result<std::string> hash(std::string_view password, bool for_scram) = 0;
   [[nodiscard]] virtual access::DrawnSecret draw_secret() = 0;
-  // Returns whether the feature level is 3, so that no node can run a released version.
-  [[nodiscard]] virtual bool has_scale_level() const = 0;
+  // Returns whether the feature level allows this feature.
+  [[nodiscard]] virtual bool has(membership::Feature feature) const = 0;
 
   // Returns all members, sorted by name. This node is always among them.
   [[nodiscard]] virtual std::vector<Member> members() const = 0;
@@ -135,7 +136,7 @@ class Host {
 
   // Begins to raise the feature level, if that is possible and still needed. It may sync a file.
   // Call it only during `on_shard`, and repeat it until it is done.
-  [[nodiscard]] virtual LevelRise raise_level() = 0;
+  [[nodiscard]] virtual LevelRise raise_level(std::uint32_t target) = 0;
   // Asks the cluster for three copies of each shard. No reply comes.
   virtual void ask_for_spread() = 0;
 

@@ -105,6 +105,13 @@ void Call::note_if_behind(std::vector<Missing>& missing) const {
   }
 }
 
+Outcome<void> Call::require(membership::Feature feature) const {
+  if (!host().has(feature)) {
+    return problem(kRefused, "Nothing is changed. " + describe_lack(feature));
+  }
+  return {};
+}
+
 Outcome<void> Call::raise_level() const {
   for (const Member& member : host().members()) {
     if (member.is_earlier) {

@@ -105,6 +105,8 @@ class Call {
   void note_if_behind(std::vector<Missing>& missing) const;
   // Returns when no node can run the first release any more, which would not know the change.
   [[nodiscard]] Outcome<void> raise_level() const;
+  // Refuses a feature above the level. A rise ends the way back, so it is left to the operator.
+  [[nodiscard]] Outcome<void> require(membership::Feature feature) const;
   // Returns the text that the argument `cursor` stands for; it is empty for the first page.
   [[nodiscard]] Outcome<std::string> cursor() const;
   template <class Cursor>

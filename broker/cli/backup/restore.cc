@@ -181,7 +181,7 @@ std::string made_at(const BackupHeader& header) {
 
 storage::rocks::Identity identity_for(const BackupHeader& header) {
   storage::rocks::Identity identity{.cluster = {header.cluster},
-                                    .format = storage::rocks::kScaleFormat};
+                                    .format = storage::rocks::kNewestFormat};
   crypto::fill_random(identity.node.bytes);
   crypto::fill_random(identity.disk.bytes);
   return identity;

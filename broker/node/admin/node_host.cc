@@ -94,7 +94,9 @@ Result<std::string> NodeHost::hash(std::string_view password, bool for_scram) {
 
 access::DrawnSecret NodeHost::draw_secret() { return crypto::draw_secret(); }
 
-bool NodeHost::has_scale_level() const { return needs_.shards.cluster().has_scale_level(); }
+bool NodeHost::has(membership::Feature feature) const {
+  return needs_.shards.cluster().has(feature);
+}
 
 // --- other nodes ---------------------------------------------------------------------------------
 
@@ -110,9 +112,9 @@ std::vector<admin::Member> NodeHost::members() const {
   }
   for (const membership::Node& node : known->state->members()) {
     if (node.address != needs_.self) {
-      const std::uint32_t level = peers->calls().last_level_of(node.id);
+      const std::uint32_t version = peers->calls().last_version_of(node.id);
       all.push_back(
-          {node.id, node.address, false, level != 0 && level < peer::kAdministrationLevel});
+          {node.id, node.address, false, version != 0 && version < peer::kAdministrationVersion});
     }
   }
   std::ranges::sort(all, {}, &admin::Member::name);

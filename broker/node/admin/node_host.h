@@ -46,7 +46,7 @@ class NodeHost final : public admin::Host {
   [[nodiscard]] connector::Control* connectors() const override { return needs_.connectors; }
   [[nodiscard]] Result<std::string> hash(std::string_view password, bool for_scram) override;
   [[nodiscard]] access::DrawnSecret draw_secret() override;
-  [[nodiscard]] bool has_scale_level() const override;
+  [[nodiscard]] bool has(membership::Feature feature) const override;
 
   [[nodiscard]] std::vector<admin::Member> members() const override;
   [[nodiscard]] bool is_spread() const override { return needs_.shards.is_spread(); }
@@ -60,7 +60,9 @@ class NodeHost final : public admin::Host {
   void request(ShardId shard, records::Command command, Instant until) override;
   void trace_shards(std::shared_ptr<const session::Traces> traces) override;
   void trace_links(std::shared_ptr<const session::Traces> traces) override;
-  [[nodiscard]] admin::LevelRise raise_level() override { return needs_.shards.raise_level(); }
+  [[nodiscard]] admin::LevelRise raise_level(std::uint32_t target) override {
+    return needs_.shards.raise_level(target);
+  }
   void ask_for_spread() override;
 
   [[nodiscard]] const admin::Operations& operations() const override { return needs_.operations; }

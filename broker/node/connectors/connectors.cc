@@ -93,11 +93,9 @@ ConnectorSlot::Facts Connectors::facts_of(const std::string& name, const Survey&
   }
   if (const auto planned = plan_.find(name); planned != plan_.end()) {
     facts.planned = planned->second;
-    if (!survey.has_level && !shards_.is_in_memory) {
+    if (!survey.has_level) {
       facts.planned->task.reset();
-      facts.planned->problem =
-          "connectors need feature level 3, and take nothing until then: upgrade all nodes and run "
-          "`godwit cluster raise-level`";
+      facts.planned->problem = describe_lack(membership::Feature::kConnectors);
     }
   }
   return facts;

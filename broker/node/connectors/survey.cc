@@ -25,7 +25,7 @@ connector::QueueCounts counts_of(const shard::DurableSession& session, shard::Sh
 
 Survey take_survey(shard_server::ShardServer& server) {
   const shard_server::LocalShards& shards = server.shards();
-  Survey survey{.has_level = shards.identity().level >= membership::kScaleLevel};
+  Survey survey{.has_level = shards.identity().may_store(membership::Feature::kConnectors)};
   for (const shard_server::LocalShard& local : shards) {
     if (!local.leadership) {
       continue;

@@ -45,7 +45,7 @@ ClusterSteering::ClusterSteering(config::ClusterConfig config, Needs needs)
 
 bool ClusterSteering::raise_level() {
   const auto known = needs_.view.snapshot();
-  if (known->state && known->state->level() >= membership::kChangesLevel) {
+  if (known->state && known->state->has(membership::Feature::kChanges)) {
     return true;
   }
   needs_.view.ask_for_level();

@@ -6,9 +6,10 @@
 #include <utility>
 
 #include "base/encoding/hex.h"
+#include "cluster/membership/contacts/rise.h"
 #include "cluster/membership/plan.h"
 #include "cluster/membership/spread/progress.h"
-#include "cluster/membership/votes.h"
+#include "cluster/membership/voters/votes.h"
 
 namespace godwit::node {
 namespace {
@@ -316,9 +317,9 @@ admin::ClusterFacts describe_cluster(const ClusterKnowledge& facts, Instant now)
     describe_copies(facts, page);
   }
   page.edge_nodes = describe_edges(facts, page.nodes.empty() ? 0 : page.nodes.back().node, now);
-  if (facts.state && page.level < membership::kScaleLevel &&
-      !hindrance_of_rising(*facts.state, facts.peers)) {
-    page.available_level = membership::kScaleLevel;
+  if (facts.state && page.level < membership::kNewestLevel &&
+      !hindrance_of_rising(*facts.state, facts.peers, membership::kNewestLevel)) {
+    page.available_level = membership::kNewestLevel;
   }
   if (const auto& wait = facts.wait) {
     page.waits_for = {std::string(name_of(wait->obstacle)), wait->address,

@@ -3,6 +3,7 @@
 // and the operator's requests.
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <cstdint>
 #include <map>
@@ -77,9 +78,10 @@ class ClusterView {
   void set_client_count(std::uint64_t count) { clients_ = count; }
   // Sets whether this node's disk is nearly full. The other nodes learn it by gossip.
   void set_lacks_space(bool lacks) { lacks_space_ = lacks; }
-  // From this level on, the shards may store what the releases cannot read. Thread: any.
-  void reach_scale_level() { has_scale_level_ = true; }
-  [[nodiscard]] bool has_scale_level() const { return has_scale_level_; }
+  // The feature level only rises. The shard server's thread sets it, and any thread may ask.
+  void reach_level(std::uint32_t level) { level_ = std::max(level_.load(), level); }
+  [[nodiscard]] std::uint32_t level() const { return level_; }
+  [[nodiscard]] bool has(membership::Feature feature) const { return has_feature(level_, feature); }
   // Returns true if, by gossip, no majority of the nodes has disk space for published messages.
   [[nodiscard]] bool is_full() const { return is_full_; }
   // Returns true if, by gossip, the other nodes could store what this node has no space for.
@@ -91,7 +93,7 @@ class ClusterView {
   std::atomic<bool> has_retired_ = false;
   std::atomic<std::uint64_t> clients_ = 0;
   std::atomic<bool> lacks_space_ = false;
-  std::atomic<bool> has_scale_level_ = false;
+  std::atomic<std::uint32_t> level_ = membership::kFirstLevel;
   std::atomic<bool> is_full_ = false;
   std::atomic<bool> others_have_space_;
   std::atomic<bool> needs_level_ = false;

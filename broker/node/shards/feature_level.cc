@@ -4,18 +4,19 @@
 
 #include "base/os/exit_code.h"
 #include "broker/node/shards/node_shards.h"
-#include "cluster/membership/plan.h"
+#include "cluster/membership/contacts/rise.h"
 
 namespace godwit::node {
 namespace {
 
-admin::LevelRise raise_cluster_level(shard_server::MembershipDriver& members) {
+admin::LevelRise raise_cluster_level(shard_server::MembershipDriver& members,
+                                     std::uint32_t target) {
   if (!members.takes_part()) {
     return {.hindrance = "This node is no member of a cluster yet. Ask one that is ready."};
   }
   const membership::State& state = *members.membership().record().state;
   const membership::Peers peers = members.membership().peers();
-  if (state.level() >= membership::kScaleLevel) {
+  if (state.level() >= target) {
     // A member that is down has marked its store, and learns the level when it returns.
     const auto is_behind = [&](const membership::Node& node) {
       const membership::Report* report = report_of(state, peers, node);
@@ -23,40 +24,37 @@ admin::LevelRise raise_cluster_level(shard_server::MembershipDriver& members) {
     };
     return {.level = state.level(),
             .has_begun = true,
-            .is_done = std::ranges::none_of(state.nodes, is_behind)};
+            .is_done = std::ranges::none_of(state.members(), is_behind)};
   }
-  members.promise_level();
-  const auto wait = hindrance_of_rising(state, peers);
-  return {.level = state.level(),
-          .has_begun = members.needs_mark() || count_promises(state, peers) > 0,
-          .hindrance = wait ? describe(wait->obstacle, wait->address) : ""};
+  members.promise_level(target);
+  const auto wait = hindrance_of_rising(state, peers, target);
+  return {
+      .level = state.level(),
+      .has_begun = std::max(members.level_to_mark(), promises_of(state, peers).highest) >= target,
+      .hindrance = wait ? describe(wait->obstacle, wait->address) : ""};
 }
 
 }  // namespace
 
-admin::LevelRise NodeShards::raise_level() {
+admin::LevelRise NodeShards::raise_level(std::uint32_t target) {
   if (store_.on_disk() == nullptr) {
     return {.is_done = true};
   }
   if (!store_.plan().is_alone()) {
-    return raise_cluster_level(shard_server_.members());
+    return raise_cluster_level(shard_server_.members(), target);
   }
   const std::uint32_t level = shard_server_.shards().identity().level;
-  if (level < membership::kScaleLevel) {
-    mark_store();
-    shard_server_.shards().raise_level(membership::kScaleLevel);
-    cluster_.reach_scale_level();
-    membership_log_.level_raised(membership::kScaleLevel);
+  if (level < target) {
+    mark_store(target);
+    shard_server_.shards().raise_level(target);
+    cluster_.reach_level(target);
+    membership_log_.level_raised(target);
   }
-  return {.level = level, .has_begun = true, .is_done = level >= membership::kScaleLevel};
+  return {.level = level, .has_begun = true, .is_done = level >= target};
 }
 
-void NodeShards::mark_store() {
-  NodeStore& disk = *store_.on_disk();
-  if (disk.has_scale_mark()) {
-    return;
-  }
-  if (const auto marked = disk.mark_scale_level(); !marked) {
+void NodeShards::mark_store(std::uint32_t level) {
+  if (const auto marked = store_.on_disk()->mark(level); !marked) {
     log_.error("disk_failed", {{"what", marked.error().text}});
     std::_Exit(os::kExitDisk);
   }

@@ -55,10 +55,11 @@ Result<std::unique_ptr<NodePeers>, Problems> NodePeers::listen(
                    .node = self.record.node,
                    .disk = self.disk,
                    .process = self.process,
-                   .features = {},
+                   .versions = {},
                    .address = config.self};
   if (self.plan.is_edge) {
-    settings.self.features.min = peer::kScaleLevel;
+    settings.self.versions.min =
+        membership::peer_version_of(level_of(membership::Feature::kEdgeNodes));
   }
   settings.listen = listen_address(config.bind);
   settings.threads = config.peer_threads;
@@ -80,13 +81,10 @@ Result<std::unique_ptr<NodePeers>, Problems> NodePeers::listen(
 
 void NodePeers::follow(const shard_server::Acquaintances& known) {
   const membership::Record& record = known.record;
-  // A node of an earlier version knows the founders only, and takes any other id for one of them.
-  const bool is_as_founded = record.state && record.state->level() == membership::kFirstLevel;
-  peer::Members members{.self = record.node,
-                        .level_min = is_as_founded ? 1 : peer::kMembershipLevel};
-  if (is_edge_ || (record.state && record.state->level() >= membership::kScaleLevel)) {
-    members.level_min = peer::kScaleLevel;
-  }
+  // The first release knows the founders only, and would take an applicant for one of them.
+  const std::uint32_t level = record.state ? record.state->level() : membership::kChangesLevel;
+  static_assert(membership::peer_version_of(membership::kNewestLevel) <= peer::kNewestVersion);
+  peer::Members members{.self = record.node, .version_min = membership::peer_version_of(level)};
   PeerDisks peer_disks;
   std::map<NodeId, std::string> addresses;
   for (const membership::Address& address : known.addresses) {

@@ -104,8 +104,10 @@ NodeShards::NodeShards(ShardStore& store, const config::Config& config, const Lo
         .cycle = disk->cycle(), .end_keeper = *disk, .receiver = *this, .clock = clock_});
     cluster_.set_lacks_space(disk->lacks_space());
   }
-  if (store.on_disk() == nullptr || identity_.level >= membership::kScaleLevel) {
-    cluster_.reach_scale_level();
+  if (identity_.is_edge) {
+    cluster_.reach_level(level_of(membership::Feature::kEdgeNodes));
+  } else {
+    cluster_.reach_level(identity_.is_in_memory ? membership::kNewestLevel : identity_.level);
   }
   // The very first status has the address, because the next node of a rollout stops right after it.
   // An edge node names it when it is ready.
@@ -134,7 +136,8 @@ Result<std::unique_ptr<NodeShards>, Problems> NodeShards::load(ShardStore& store
   if (store.plan().is_alone()) {
     shards->settle();
   } else if (config.limits.session.codec.maximum_packet_size > config::kClusterMessageBytesMax &&
-             store.node() != NodeId() && store.level() < membership::kScaleLevel) {
+             store.node() != NodeId() &&
+             !has_feature(store.level(), membership::Feature::kLargePayloads)) {
     log.warn("cluster_message_limit",
              {{"bytes_max", std::to_string(config::kClusterMessageBytesMax)},
               {"detail",

@@ -99,7 +99,7 @@ class NodeShards final : private CommitReceiver,
   [[nodiscard]] LeaderWatch& watch() { return watch_; }
   void announce_delay();
   // See admin::Host::raise_level. Thread: the shard server's.
-  [[nodiscard]] admin::LevelRise raise_level();
+  [[nodiscard]] admin::LevelRise raise_level(std::uint32_t target);
 
  private:
   // These are defined in node/shards/shard_ports.cc.
@@ -138,8 +138,8 @@ class NodeShards final : private CommitReceiver,
   // Acts on the record that this node has stored. It ends the process of a replaced node.
   void follow(const shard_server::Acquaintances& known);
   void follow_on_disk(const membership::Record& record);
-  // Marks the store with membership::kScaleLevel, or ends the process.
-  void mark_store();
+  // Marks the store with a feature level, or ends the process.
+  void mark_store(std::uint32_t level);
 
   [[noreturn]] void fail_with(const std::string& text) const;
 

@@ -43,8 +43,8 @@ void OldCopyWatch::expect(std::map<NodeId, std::string> members) {
   ledger_.forget(is_gone);
 }
 
-void OldCopyWatch::meet(NodeId node, std::uint32_t level) {
-  if (level >= peer::kProgressLevel && members_.contains(node)) {
+void OldCopyWatch::meet(NodeId node, std::uint32_t version) {
+  if (version >= peer::kProgressVersion && members_.contains(node)) {
     told_[node].reset();
   } else {
     told_.erase(node);

@@ -42,7 +42,7 @@ class OldCopyWatch {
   // Sets the members with their addresses, and forgets all other nodes.
   void expect(std::map<NodeId, std::string> members);
   // Notes that the streams to `node` have opened, so that the progress note is sent to it again.
-  void meet(NodeId node, std::uint32_t level);
+  void meet(NodeId node, std::uint32_t version);
   void hear(const transport::ProgressFrom& from);
   // Calls `send` for each node whose note has changed. `send` returns false if it could not send.
   using Send = std::function<bool(NodeId, const transport::ProgressNote&)>;

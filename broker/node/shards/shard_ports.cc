@@ -280,10 +280,10 @@ class NodeShards::Here final : public front::ShardPort {
         {.address = met.peer.address,
          .to = met.peer.node,
          .process = met.peer.process,
-         .knows_verdicts = met.level >= peer::kVerdictLevel,
-         .has_meta_group = met.level >= peer::kMembershipLevel,
-         .allows_early_election = met.level >= peer::kEarlyElectionLevel});
-    shards_.peers_->old_copies().meet(met.peer.node, met.level);
+         .knows_verdicts = met.version >= peer::kVerdictVersion,
+         .has_meta_group = met.version >= peer::kMembershipVersion,
+         .allows_early_election = met.version >= peer::kEarlyElectionVersion});
+    shards_.peers_->old_copies().meet(met.peer.node, met.version);
   }
   void take(const transport::Parted& parted) {
     shards_.shard_server_.members().disconnected(parted.address, contact_after(parted.refusal));
@@ -317,8 +317,8 @@ class NodeShards::Here final : public front::ShardPort {
 };
 
 void NodeShards::write(std::vector<replica::CommitWork> work) {
-  if (shard_server_.members().needs_mark()) {
-    mark_store();
+  if (const std::uint32_t level = shard_server_.members().level_to_mark(); level != 0) {
+    mark_store(level);
   }
   if (commit_thread_) {
     commit_thread_->post(std::move(work));
@@ -364,8 +364,8 @@ void NodeShards::follow(const shard_server::Acquaintances& known) {
     std::_Exit(is_leaving_ ? os::kExitOk : os::kExitFailure);
   }
   is_spread_ = record.state && record.state->is_spread();
-  if (record.state && record.state->level() >= membership::kScaleLevel) {
-    cluster_.reach_scale_level();
+  if (record.state) {
+    cluster_.reach_level(record.state->level());
   }
   membership_log_.changed(record);
   peers_->follow(known);

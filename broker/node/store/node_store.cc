@@ -24,8 +24,7 @@ namespace rocks = storage::rocks;
 constexpr std::uint32_t kLooksPerStats = 10;
 
 static_assert(rocks::kFirstFormat == membership::kFirstLevel &&
-              rocks::kFormatWithNewMembers == membership::kChangesLevel &&
-              rocks::kScaleFormat == membership::kScaleLevel);
+              rocks::kNewestFormat == membership::kNewestLevel);
 
 tl::unexpected<Problems> refuse_store(std::string text) {
   return fail(Problems{Error{std::move(text)}});
@@ -164,7 +163,7 @@ Result<std::unique_ptr<NodeStore>, Problems> NodeStore::open(const config::Stora
         .cluster = plan.cluster.value_or(make_id()),
         .node = make_id(),
         .disk = make_id(),
-        .format = plan.is_alone() ? rocks::kScaleFormat : rocks::kFirstFormat};
+        .format = plan.is_alone() ? rocks::kNewestFormat : rocks::kFirstFormat};
     if (auto founded = directory->found(identity, ground->disk_failure); !founded) {
       return refuse_store(std::move(founded.error().text));
     }
@@ -258,8 +257,7 @@ Result<void> NodeStore::convert(mqtt::ShareStrategy strategy) {
   }
   ground_->log.info("store_converting", {{"to", to_cluster ? "cluster" : "alone"}});
   // An earlier version would run the converted store in the wrong mode.
-  Result<void> done =
-      to_cluster ? directory_.raise_format(rocks::kFormatWithNewMembers) : remove_peer_disks(path_);
+  Result<void> done = to_cluster ? mark(membership::kChangesLevel) : remove_peer_disks(path_);
   if (done) {
     const shard::ModeChange change{to_cluster, records::from_milliseconds(time()), placement_key(),
                                    shard_count_, strategy};
@@ -312,16 +310,10 @@ Result<void, Problems> NodeStore::check_files() const {
 }
 
 Result<void> NodeStore::mark_format(const membership::Record& record) {
-  const std::uint32_t needed =
-      std::max(record.state ? record.state->level() : 0, record.promised_level);
-  return needed >= membership::kScaleLevel ? mark_scale_level() : directory_.raise_format(needed);
+  return mark(std::max(record.state ? record.state->level() : 0, record.promised_level));
 }
 
-Result<void> NodeStore::mark_scale_level() {
-  Result<void> marked = directory_.raise_format(rocks::kScaleFormat);
-  has_scale_mark_ = marked.has_value();
-  return marked;
-}
+Result<void> NodeStore::mark(std::uint32_t level) { return directory_.raise_format(level); }
 
 // A member's store is marked before its cluster has the level.
 std::uint32_t NodeStore::level() const {

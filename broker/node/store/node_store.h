@@ -57,10 +57,8 @@ class NodeStore final : public ShardStore, public EndKeeper {
   // Keeps earlier versions from opening a store whose cluster has changed since it was founded.
   // Thread: the shard server's.
   [[nodiscard]] Result<void> mark_format(const membership::Record& record);
-  // Gives the store the format of membership::kScaleLevel. Thread: the shard server's.
-  [[nodiscard]] Result<void> mark_scale_level();
-  // Thread: any.
-  [[nodiscard]] bool has_scale_mark() const { return has_scale_mark_; }
+  // Gives the store at least the format of this feature level. Thread: the shard server's.
+  [[nodiscard]] Result<void> mark(std::uint32_t level);
   [[nodiscard]] const config::ClusterPlan& plan() const override { return plan_; }
   [[nodiscard]] const std::string& directory() const { return path_; }
   [[nodiscard]] const storage::rocks::Identity& identity() const { return *directory_.identity(); }
@@ -130,7 +128,6 @@ class NodeStore final : public ShardStore, public EndKeeper {
   bool lacks_space_ = false;
   bool cluster_is_full_ = false;
   std::atomic<bool> space_is_low_{false};
-  std::atomic<bool> has_scale_mark_{identity().format >= storage::rocks::kScaleFormat};
 };
 
 }  // namespace godwit::node

@@ -24,7 +24,7 @@
 namespace godwit::shard_server {
 
 inline constexpr std::string_view kBackupFirstLine = "godwit backup 1\n";
-inline constexpr std::string_view kScaleBackupFirstLine = "godwit backup 2\n";
+inline constexpr std::string_view kSecondFormatFirstLine = "godwit backup 2\n";
 // This bounds a file and a chunk. It is more than the largest message of a single node.
 inline constexpr std::size_t kBackupBodyBytesMax = std::size_t{256} << 20U;
 

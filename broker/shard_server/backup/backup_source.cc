@@ -36,14 +36,14 @@ Result<void> BackupSource::read_shard(const storage::Reader& rows, raft::LogInde
   for (const records::PayloadRef& ref : shard.payloads().all()) {
     payloads_.try_emplace(ref, &rows);
   }
-  needs_scale_level_ = needs_scale_level_ || !payloads_.empty() ||
-                       shard.lanes().has_slices_left() || shard.outboxes().has_ordered() ||
-                       !shard.lanes().enrolled().empty() || shard.wills().letter_bytes() > 0 ||
-                       shard.wills().has_grants() || !shard.sessions().grants().empty();
+  needs_second_format_ = needs_second_format_ || !payloads_.empty() ||
+                         shard.lanes().has_slices_left() || shard.outboxes().has_ordered() ||
+                         !shard.lanes().enrolled().empty() || shard.wills().letter_bytes() > 0 ||
+                         shard.wills().has_grants() || !shard.sessions().grants().empty();
   shard.sessions().for_each([&](const shard::DurableSession& session) {
-    needs_scale_level_ = needs_scale_level_ || session.row.is_counted ||
-                         std::ranges::any_of(session.row.formers,
-                                             [](const auto& one) { return !one.grant.empty(); });
+    needs_second_format_ = needs_second_format_ || session.row.is_counted ||
+                           std::ranges::any_of(session.row.formers,
+                                               [](const auto& one) { return !one.grant.empty(); });
   });
   std::vector<LaneEnds> lanes = replay.lanes();
   shards_.push_back({replay.finish(), std::move(lanes)});

@@ -47,7 +47,7 @@ class BackupSource {
   // Returns the first bytes of the backup. It has the oldest format that can hold the shards.
   [[nodiscard]] Bytes begin(const AccessFiles& files) const {
     return begin_backup(header_, files,
-                        needs_scale_level_ ? kScaleBackupFirstLine : kBackupFirstLine);
+                        needs_second_format_ ? kSecondFormatFirstLine : kBackupFirstLine);
   }
   // Returns the next record, or nothing after the last one.
   [[nodiscard]] Result<std::optional<Bytes>> next();
@@ -71,7 +71,7 @@ class BackupSource {
   std::optional<replica::SnapshotSource> chunks_;
   std::map<records::PayloadRef, const storage::Reader*> payloads_;  // These are not written yet.
   std::uint32_t next_piece_ = 0;
-  bool needs_scale_level_ = false;
+  bool needs_second_format_ = false;
   bool has_ended_ = false;
 };
 

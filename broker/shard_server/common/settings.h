@@ -9,6 +9,7 @@
 #include "broker/records/member_report.h"
 #include "broker/records/payload_ref.h"
 #include "broker/records/shard_mail.h"
+#include "cluster/membership/features.h"
 #include "cluster/raft/types/ids.h"
 #include "cluster/replica/snapshots/snapshot_chunk.h"
 
@@ -58,7 +59,7 @@ struct ServerLimits {
   std::size_t round_entries = SIZE_MAX;
   Duration round_delay{};
 
-  // The next limits apply from membership::kScaleLevel on. One entry serves at most so many
+  // The next limits apply from feature level 3 on. One entry serves at most so many
   // sessions of a broadcast, or of a node that has died.
   std::uint32_t slice_sessions_max = 4'096;
   // A payload of this size or more is stored once on a node, in pieces.
@@ -100,6 +101,12 @@ struct ServerIdentity {
   bool is_edge = false;       // The node has no disk, and only outlines of the shards.
   bool is_spread = false;     // Each shard has three copies; see membership::State::is_spread.
   bool is_in_memory = false;  // No other version will ever read what this node holds.
+
+  [[nodiscard]] bool has(membership::Feature feature) const { return has_feature(level, feature); }
+  // A node that is alone and has no disk stays at the first level, and may still store anything.
+  [[nodiscard]] bool may_store(membership::Feature feature) const {
+    return has(feature) || (is_in_memory && !is_clustered);
+  }
 };
 
 // Unless the cluster is spread, a shard that waits for its replica has a Raft core with this id. No

@@ -10,14 +10,7 @@
 
 namespace godwit::shard_server {
 
-namespace {
-
-bool has_scale_level(const ServerIdentity& identity) {
-  return identity.level >= membership::kScaleLevel ||
-         (identity.is_in_memory && !identity.is_clustered);
-}
-
-}  // namespace
+using membership::Feature;
 
 Leadership::Leadership(const Needs& needs, raft::LogIndex last, Instant now)
     : needs_(needs),
@@ -69,11 +62,12 @@ void Leadership::propose_uncounted(records::PublishBatch batch) {
 
 void Leadership::open(Request request, NodeId asker, bool has_lease, Answers& answers) {
   auto& command = std::get<records::Open>(request.command);
-  if (!has_scale_level(needs_.identity)) {
-    if (!command.login.grant.empty()) {  // A replica might drop the grant, and so widen the rights.
-      answers.tell(request.from, Refused{request.token, Refusal::kUnavailable}, asker);
-      return;
-    }
+  // A replica might drop the grant, and so widen the rights.
+  if (!command.login.grant.empty() && !needs_.identity.may_store(Feature::kGrants)) {
+    answers.tell(request.from, Refused{request.token, Refusal::kUnavailable}, asker);
+    return;
+  }
+  if (!needs_.identity.may_store(Feature::kQueueChoices)) {
     command.choices = {};
   }
   const shard::DurableSession* there = shard().sessions().find(command.tenant, command.client_id);
@@ -107,9 +101,10 @@ void Leadership::take(Request request, NodeId asker, bool is_asked_again, Answer
     refuse(Refusal::kTooLarge);
     return;
   }
-  if ((std::holds_alternative<records::Requeue>(request.command) ||
-       std::holds_alternative<records::Renew>(request.command)) &&
-      !has_scale_level(needs_.identity)) {
+  if ((std::holds_alternative<records::Requeue>(request.command) &&
+       !needs_.identity.may_store(Feature::kQueueChoices)) ||
+      (std::holds_alternative<records::Renew>(request.command) &&
+       !needs_.identity.may_store(Feature::kGrants))) {
     refuse(Refusal::kUnavailable);
     return;
   }
@@ -160,7 +155,7 @@ std::optional<raft::Payload> Leadership::next_entry(Instant now) {
     return std::nullopt;
   }
   shard::Sessions& sessions = shard().sessions();
-  const bool slices = needs_.identity.level >= membership::kScaleLevel;
+  const bool slices = needs_.identity.has(Feature::kSlices);
   records::Entry entry{.time = needs_.replica.clock().at(now),
                        .lost_sessions_max = slices ? needs_.limits.slice_sessions_max : 0};
   // An entry has at most one Attach, because the entry's index is the attachment.

@@ -51,7 +51,8 @@ class PayloadIntake {
   };
 
   [[nodiscard]] bool takes(std::size_t bytes) const {
-    return bytes >= limits_.large_payload_bytes && identity_.level >= membership::kScaleLevel &&
+    return bytes >= limits_.large_payload_bytes &&
+           identity_.has(membership::Feature::kLargePayloads) &&
            store_.unwritten_bytes() < limits_.waiting_bytes_max;
   }
   void shorten_large(SharedText& record);

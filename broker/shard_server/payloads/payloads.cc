@@ -31,7 +31,7 @@ Payloads::Payloads(const Needs& needs)
 
 // A node that has not heard of the level yet must not write its formats. It fetches again later.
 void Payloads::hear(NodeId from, const records::PayloadNote& note, Instant now) {
-  if (identity_.level >= membership::kScaleLevel) {
+  if (identity_.has(membership::Feature::kLargePayloads)) {
     transfers_.hear(from, note, now);
     intake_.hear(from, note, now);
   }
@@ -43,7 +43,7 @@ void Payloads::unreachable(NodeId node) {
 }
 
 void Payloads::advance(Instant now, records::Answers& answers) {
-  if (identity_.is_clustered && identity_.level >= membership::kScaleLevel &&
+  if (identity_.is_clustered && identity_.has(membership::Feature::kLargePayloads) &&
       !std::exchange(are_fronts_told_, true)) {
     answers.tell_every(identity_.thread_count, records::PiecesAllowed());
   }

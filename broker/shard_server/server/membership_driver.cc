@@ -8,7 +8,7 @@
 #include "broker/shard_server/common/mutant.h"
 #include "cluster/membership/removal.h"
 #include "cluster/membership/spread/progress.h"
-#include "cluster/membership/votes.h"
+#include "cluster/membership/voters/votes.h"
 
 namespace godwit::shard_server {
 
@@ -153,8 +153,8 @@ void MembershipDriver::ask_for_spread() {
   wake();
 }
 
-void MembershipDriver::promise_level() {
-  membership_->promise_level();
+void MembershipDriver::promise_level(std::uint32_t level) {
+  membership_->promise_level(level);
   wake();
 }
 

@@ -24,7 +24,7 @@
 #include "broker/shard_server/server/local_shards.h"
 #include "broker/shard_server/server/storage/shard_storage.h"
 #include "cluster/membership/membership.h"
-#include "cluster/membership/next_configuration.h"
+#include "cluster/membership/voters/next_configuration.h"
 
 namespace godwit::shard_server {
 
@@ -74,7 +74,7 @@ class MembershipDriver {
   // See Membership::ask_for_spread.
   void ask_for_spread();
   // See Membership::promise_level.
-  void promise_level();
+  void promise_level(std::uint32_t level);
   // Asks the cluster to move this node's votes, because it stops.
   void leave();
 
@@ -92,9 +92,11 @@ class MembershipDriver {
 
   // Returns false for an applicant, and for a node that was replaced. Its groups must not run.
   [[nodiscard]] bool takes_part() const { return takes_part_; }
-  // Returns whether the store has to be marked with membership::kScaleLevel. The owner does that
+  // Returns the feature level with which the store has to be marked, or 0. The owner does that
   // before it passes any further work to the disk.
-  [[nodiscard]] bool needs_mark() const { return membership_ && membership_->needs_mark(); }
+  [[nodiscard]] std::uint32_t level_to_mark() const {
+    return membership_ ? membership_->level_to_mark() : 0;
+  }
   // Returns whether a member has reported a replica that is missing or new. It may be this node.
   // In a spread cluster a replica that arrives by a move does not count.
   [[nodiscard]] bool is_incomplete(NodeId node) const;

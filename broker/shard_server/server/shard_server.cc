@@ -126,7 +126,8 @@ void ShardServer::request(Request request) {
   storage_.payloads().intake().shorten(request.command);
   if (peers_.exist()) {
     ShardClient& client = shards_.known().at(shard).client();
-    if (shards_.identity().level < membership::kScaleLevel || !client.join(request.command)) {
+    if (!shards_.identity().has(membership::Feature::kJoinedAcknowledgements) ||
+        !client.join(request.command)) {
       client.ask(std::move(request), router_.to_fronts());
     }
   } else {

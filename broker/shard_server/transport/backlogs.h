@@ -24,17 +24,17 @@ class Backlogs {
     const std::lock_guard lock(mutex_);
     streams_[node].bytes += bytes;
   }
-  // Sets the level of the streams to a member; 0 means that they are down.
-  void set_level(NodeId node, std::uint32_t level) {
+  // Sets the version of the streams to a member; 0 means that they are down.
+  void set_version(NodeId node, std::uint32_t version) {
     const std::lock_guard lock(mutex_);
-    streams_[node].level = level;
+    streams_[node].version = version;
     // Edge nodes and guests have ever new ids.
     std::erase_if(streams_,
-                  [](const auto& one) { return one.second.level == 0 && one.second.bytes == 0; });
+                  [](const auto& one) { return one.second.version == 0 && one.second.bytes == 0; });
   }
-  [[nodiscard]] std::uint32_t level(NodeId node) {
+  [[nodiscard]] std::uint32_t version(NodeId node) {
     const std::lock_guard lock(mutex_);
-    return streams_[node].level;
+    return streams_[node].version;
   }
 
   // Returns the nodes that understand delay notes and have a backlog of at least `bytes`.
@@ -42,7 +42,7 @@ class Backlogs {
     std::vector<NodeId> nodes;
     const std::lock_guard lock(mutex_);
     for (const auto& [node, stream] : streams_) {
-      if (stream.level >= peer::kDelayLevel && stream.bytes >= bytes) {
+      if (stream.version >= peer::kDelayVersion && stream.bytes >= bytes) {
         nodes.push_back(node);
       }
     }
@@ -52,7 +52,7 @@ class Backlogs {
  private:
   struct Stream {
     std::int64_t bytes = 0;
-    std::uint32_t level = 0;
+    std::uint32_t version = 0;
   };
 
   mutable std::mutex mutex_;

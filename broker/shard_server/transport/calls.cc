@@ -26,7 +26,7 @@ void Calls::call(NodeId to, const std::string& question, Reply reply) {
   std::unique_lock lock(mutex_);
   const auto link = links_.find(to);
   if (link == links_.end() || !link->second.is_up ||
-      link->second.level < peer::kAdministrationLevel) {
+      link->second.version < peer::kAdministrationVersion) {
     reply(std::nullopt);
     return;
   }
@@ -48,15 +48,15 @@ void Calls::end(NodeId to, std::uint64_t number, std::optional<std::string> answ
   }
 }
 
-std::uint32_t Calls::last_level_of(NodeId node) const {
+std::uint32_t Calls::last_version_of(NodeId node) const {
   const std::lock_guard lock(mutex_);
   const auto link = links_.find(node);
-  return link == links_.end() ? 0 : link->second.level;
+  return link == links_.end() ? 0 : link->second.version;
 }
 
-void Calls::up(NodeId node, std::uint32_t level) {
+void Calls::up(NodeId node, std::uint32_t version) {
   const std::lock_guard lock(mutex_);
-  links_[node] = {level, true};
+  links_[node] = {version, true};
 }
 
 void Calls::down(NodeId node) {

@@ -37,18 +37,18 @@ class Calls {
   // Without a handler, calls get no answer. The old handler no longer runs when this returns.
   void set_handler(Handler handler);
   void call(NodeId to, const std::string& question, Reply reply);
-  // Returns the feature level of the latest streams to the node, or 0 if there never were any.
-  [[nodiscard]] std::uint32_t last_level_of(NodeId node) const;
+  // Returns the peer version of the latest streams to the node, or 0 if there never were any.
+  [[nodiscard]] std::uint32_t last_version_of(NodeId node) const;
 
   // The PeerTransport calls these functions. `receive` returns false for a malformed frame.
-  void up(NodeId node, std::uint32_t level);
+  void up(NodeId node, std::uint32_t version);
   void down(NodeId node);
   [[nodiscard]] bool receive(NodeId from, ByteView body);
 
  private:
   enum class Kind : std::uint8_t { kQuestion = 1, kAnswer = 2, kNoAnswer = 3 };
   struct Link {
-    std::uint32_t level = 0;
+    std::uint32_t version = 0;
     bool is_up = false;
   };
   struct Open {

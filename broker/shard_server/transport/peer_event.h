@@ -33,7 +33,7 @@ struct ChunkFrom {  // receive_chunk; after a refusal, call PeerTransport::refus
 };
 struct Met {  // The streams to this node are up. broker/node handles this event.
   peer::Identity peer;
-  std::uint32_t level = 0;  // The feature level that both nodes speak.
+  std::uint32_t version = 0;  // The peer version that both nodes speak.
 };
 struct Parted {  // The streams to this address are down. broker/node handles this event too.
   std::string address;

@@ -172,8 +172,9 @@ bool PeerTransport::send_messages(NodeId to, peer::Frames& frames) {
 
 bool PeerTransport::send_peer_batch(shard_server::BatchTo peer_batch) {
   const bool is_note = peer_batch.peer_batch.note.has_value();
-  const Bytes bytes = records::encode(std::move(peer_batch.peer_batch),
-                                      backlogs_.level(peer_batch.to) >= peer::kScaleLevel);
+  const Bytes bytes =
+      records::encode(std::move(peer_batch.peer_batch),
+                      backlogs_.version(peer_batch.to) >= peer::kSharedMessageVersion);
   if (is_note) {
     return post(peer_batch.to, StreamKind::kSnapshot, kPayloadNote, bytes);
   }
@@ -365,13 +366,13 @@ bool PeerTransport::read_word(NodeId from, const peer::Frame& frame) {
   return is_word;
 }
 
-void PeerTransport::peer_up(const peer::Identity& peer, std::uint32_t level) {
-  backlogs_.set_level(peer.node, peer::is_guest(peer.node) ? 0 : level);
+void PeerTransport::peer_up(const peer::Identity& peer, std::uint32_t version) {
+  backlogs_.set_version(peer.node, peer::is_guest(peer.node) ? 0 : version);
   if (!peer::is_guest(peer.node)) {
-    calls_.up(peer.node, level);
+    calls_.up(peer.node, version);
   }
   std::vector<PeerEvent> events;
-  events.emplace_back(Met{peer, level});
+  events.emplace_back(Met{peer, version});
   receiver_.hear(std::move(events));
 }
 
@@ -381,7 +382,7 @@ void PeerTransport::peer_down(const peer::Identity& peer) {
     incoming_parts_.erase(peer.node);
   }
   calls_.down(peer.node);
-  backlogs_.set_level(peer.node, 0);
+  backlogs_.set_version(peer.node, 0);
   snapshot_sender_.lost(peer.node);
   tell_unreachable({peer.node}, receiver_);
   tell_parted({peer.address}, receiver_);

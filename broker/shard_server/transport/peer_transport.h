@@ -66,8 +66,8 @@ class PeerTransport final : public peer::Receiver, private SnapshotSender::Way {
   void send(shard_server::ToPeers to_peers);
   // Tells the sending node that the shard server has refused this chunk, which ends the transfer.
   void refuse(const ChunkFrom& chunk);
-  // Sends a progress note. `to` must support peer::kProgressLevel. Returns false if the note is not
-  // sent.
+  // Sends a progress note. `to` must support peer::kProgressVersion. Returns false if the note is
+  // not sent.
   [[nodiscard]] bool send_progress(NodeId to, const ProgressNote& note);
   // Sends a delay note, which says that this node runs although its heartbeats are late. The note
   // goes to all nodes if `is_late`, and otherwise only to nodes with a long backlog of entries.
@@ -79,7 +79,7 @@ class PeerTransport final : public peer::Receiver, private SnapshotSender::Way {
   // These functions implement peer::Receiver.
   [[nodiscard]] bool receive(peer::Received& received) override;
   void sent(const std::vector<peer::Sent>& outcomes) override;
-  void peer_up(const peer::Identity& peer, std::uint32_t level) override;
+  void peer_up(const peer::Identity& peer, std::uint32_t version) override;
   void peer_down(const peer::Identity& peer) override;
   void dial_failed(const std::string& address, std::optional<peer::Refusal> why) override;
   // These functions implement SnapshotSender::Way.

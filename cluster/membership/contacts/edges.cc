@@ -22,6 +22,9 @@ std::optional<Obstacle> add_edge(const Address& address, const Report& applicant
   if (const auto obstacle = hindrance_of_edge(next, address, shape)) {
     return obstacle;
   }
+  if (!applicant.knows(state.level()) && !planted(Mutant::kAdmitsOutdatedEdge)) {
+    return Obstacle::kOutdated;
+  }
   next.last_edge = std::max(kFirstEdgeNode, NodeId(next.last_edge.value() + 1));
   next.edges.push_back({next.last_edge, Place(), applicant.disk, address});
   if (const Node* former = planted(Mutant::kReusesEdgeId) ? state.find_edge(address) : nullptr) {
@@ -64,7 +67,7 @@ std::optional<Obstacle> hindrance_of_edge(const State& state, const Address& add
   if (state.find(address) != nullptr || std::ranges::count(shape.seeds, address) > 0) {
     return Obstacle::kStorageAddress;
   }
-  if (state.level() < kScaleLevel) {
+  if (!state.has(Feature::kEdgeNodes)) {
     return Obstacle::kLowLevel;
   }
   if (state.find_edge(address) != nullptr) {

@@ -37,7 +37,7 @@ FoundingStep make_offer(const Peers& peers, const Shape& shape) {
   std::uint64_t highest = 0;
   bool is_outbid = offer.ballot == 0;
   bool all_pledged = true;
-  bool all_know_level = true;
+  std::uint32_t known_level = kNewestLevel;
   std::vector<DiskId> disks;
   for (const Address& seed : shape.seeds) {
     const Peer& peer = peer_at(peers, seed);
@@ -45,7 +45,7 @@ FoundingStep make_offer(const Peers& peers, const Shape& shape) {
     highest = std::max(highest, pledge.ballot);
     is_outbid = is_outbid || (pledge != offer && pledge.ballot >= offer.ballot);
     all_pledged = all_pledged && (pledge == offer || peer.contact != Contact::kReports);
-    all_know_level = all_know_level && peer.report.knows(kScaleLevel);
+    known_level = std::min(known_level, peer.report.known_level);
     disks.push_back(peer.report.disk);
   }
   if (is_outbid) {
@@ -53,7 +53,7 @@ FoundingStep make_offer(const Peers& peers, const Shape& shape) {
   }
   if (all_pledged || planted(Mutant::kFoundsWithoutPledges)) {
     State state = first_state(offer, disks, shape);
-    state.stored_level = all_know_level ? kScaleLevel : 0;
+    state.store_level(known_level);
     return {.founded = std::move(state)};
   }
   return {};
@@ -67,7 +67,7 @@ FoundingStep answer_offer(const Report& own, const Report& first) {
 // The ballot is random, because one disk may found again after it has run alone in between.
 FoundingStep found_with_data(const Report& own, Place place, const Shape& shape) {
   State state = first_state({own.spare.value() >> 8U, own.disk}, place, shape);
-  state.stored_level = own.promised_level >= kScaleLevel ? kScaleLevel : 0;
+  state.store_level(own.promised_level);
   return {.founded = std::move(state)};
 }
 

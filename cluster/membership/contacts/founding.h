@@ -12,8 +12,8 @@
 // A seed that ran alone founds a cluster of one with its data instead, as soon as the others are
 // empty. They are then admitted like any new node.
 //
-// A cluster of empty seeds begins at kScaleLevel if all of them know it. One with data does so if
-// its store has that level.
+// A cluster of empty seeds begins at the highest feature level that all of them know. One with data
+// begins at the level of its store.
 //
 // The function is pure.
 #pragma once

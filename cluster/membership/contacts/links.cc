@@ -102,6 +102,15 @@ const Report* Links::report_of(const State& state, const Node& node) const {
   return report != nullptr && is_member(state, node, *report) ? report : nullptr;
 }
 
+std::uint32_t Links::highest_promise(const State& state) const {
+  std::uint32_t level = 0;
+  for (const Node& node : state.nodes) {
+    const Report* report = report_of(state, node);
+    level = std::max(level, report != nullptr ? report->promised_level : 0);
+  }
+  return level;
+}
+
 Links::Link* Links::find(const Address& address) {
   const auto found = links_.find(address);
   return found == links_.end() ? nullptr : &found->second;

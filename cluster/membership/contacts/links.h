@@ -65,6 +65,8 @@ class Links {
   void for_each_report(const std::function<void(const Report&)>& visit) const;
   // The result lacks this node.
   [[nodiscard]] Peers peers() const;
+  // Returns Promises::highest of the other nodes, without the copies that `peers` makes.
+  [[nodiscard]] std::uint32_t highest_promise(const State& state) const;
 
  private:
   struct Link {

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "cluster/membership/spread/ring.h"
-#include "cluster/membership/votes.h"
+#include "cluster/membership/voters/votes.h"
 
 namespace godwit::membership {
 

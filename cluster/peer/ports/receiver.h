@@ -61,9 +61,9 @@ class Receiver {
   [[nodiscard]] virtual bool receive(Received& received) = 0;
   // Reports the outcome of every send exactly once, and those of one stream in order.
   virtual void sent(const std::vector<Sent>& outcomes) = 0;
-  // Reports that all streams to a node are open for sending. `level` is the feature level to use.
+  // Reports that all streams to a node are open for sending. `version` is the peer version to use.
   // For a guest, `peer.node` is the id under which it is known here (settings.h).
-  virtual void peer_up(const Identity& peer, std::uint32_t level) = 0;
+  virtual void peer_up(const Identity& peer, std::uint32_t version) = 0;
   // Reports that the streams to a node have ended, after the outcomes of all pending sends. A node
   // that comes back with another process id has restarted.
   virtual void peer_down(const Identity& peer) = 0;

@@ -29,8 +29,8 @@ struct Members {
     std::optional<Id> disk;  // Empty if the member may have any disk.
   };
   NodeId self;
-  std::uint32_t level_min = 1;  // This node works with no node of a lower feature level.
-  std::vector<One> all;         // This node's own address may be among them.
+  std::uint32_t version_min = 1;  // This node works with no node of a lower peer version.
+  std::vector<One> all;           // This node's own address may be among them.
 };
 
 // A guest is a node of this cluster that is not the member known at its address: it has no id yet,

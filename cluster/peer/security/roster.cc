@@ -9,7 +9,7 @@ namespace godwit::peer {
 
 void Roster::expect(Members members) {
   self_.node = members.self;
-  self_.features.min = std::max(level_min_, members.level_min);
+  self_.versions.min = std::max(version_min_, members.version_min);
   expected_ = std::move(members.all);
 }
 
@@ -18,12 +18,12 @@ Result<Roster::Accepted, Refusal> Roster::judge(
   if (other.cluster != self_.cluster) {
     return fail(Refusal::kWrongCluster);
   }
-  const std::uint32_t level = std::min(self_.features.max, other.features.max);
-  if (level < self_.features.min || level < other.features.min) {
+  const std::uint32_t version = std::min(self_.versions.max, other.versions.max);
+  if (version < self_.versions.min || version < other.versions.min) {
     return fail(Refusal::kWrongVersion);
   }
   const auto expected = std::ranges::find(expected_, other.address, &Members::One::address);
-  if (expected == expected_.end() && level < kMembershipLevel) {
+  if (expected == expected_.end() && version < kMembershipVersion) {
     return fail(Refusal::kWrongAddress);
   }
   const auto is_its_name = [&](const std::string& name) {
@@ -41,12 +41,12 @@ Result<Roster::Accepted, Refusal> Roster::judge(
   const bool has_the_id =
       expected != expected_.end() && other.node != NodeId() && other.node == expected->node;
   if (has_the_id && expected->disk.value_or(other.disk) == other.disk) {
-    return Accepted{other.node, level};
+    return Accepted{other.node, version};
   }
-  if (level < kMembershipLevel) {
+  if (version < kMembershipVersion) {
     return fail(has_the_id ? Refusal::kOtherDisk : Refusal::kUnknownNode);
   }
-  return Accepted{guest_at(other.address), level};
+  return Accepted{guest_at(other.address), version};
 }
 
 void Roster::enter(const Identity& member) {

@@ -21,15 +21,15 @@ namespace godwit::peer {
 
 class Roster {
  public:
-  explicit Roster(Identity self) : self_(std::move(self)), level_min_(self_.features.min) {}
+  explicit Roster(Identity self) : self_(std::move(self)), version_min_(self_.versions.min) {}
 
   // Sets who may connect, and this node's id. Existing streams are not affected.
   void expect(Members members);
   [[nodiscard]] const Identity& self() const { return self_; }
 
   struct Accepted {
-    NodeId as;                // The node's id if it is a member, or else that of a guest.
-    std::uint32_t level = 0;  // The feature level to use.
+    NodeId as;                  // The node's id if it is a member, or else that of a guest.
+    std::uint32_t version = 0;  // The peer version to use.
     friend bool operator==(const Accepted&, const Accepted&) = default;
   };
   // `certified` has the names in the certificate that `other` has proved to hold. Without it no
@@ -49,7 +49,7 @@ class Roster {
   };
 
   Identity self_;
-  const std::uint32_t level_min_;  // The lowest level that this version supports.
+  const std::uint32_t version_min_;  // This process never speaks a lower version.
   std::vector<Members::One> expected_;
   std::map<std::string, Present> present_;  // By address.
 };

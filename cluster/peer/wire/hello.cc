@@ -35,8 +35,8 @@ Bytes encode(const Hello& hello) {
   record.set_node_id(identity.node.value());
   record.set_disk_id(to_field(identity.disk));
   record.set_process_id(to_field(identity.process));
-  record.set_feature_min(identity.features.min);
-  record.set_feature_max(identity.features.max);
+  record.set_feature_min(identity.versions.min);
+  record.set_feature_max(identity.versions.max);
   record.set_address(identity.address);
   record.set_credit_bytes(hello.credit_bytes);
   Bytes bytes(record.ByteSizeLong());
@@ -53,12 +53,12 @@ Result<Hello, Refusal> decode_hello(ByteView bytes) {
   Hello hello{.credit_bytes = record.credit_bytes()};
   Identity& identity = hello.identity;
   identity.node = NodeId(record.node_id());
-  identity.features = {record.feature_min(), record.feature_max()};
+  identity.versions = {record.feature_min(), record.feature_max()};
   identity.address = record.address();
   const bool whole = read_id(record.cluster_id(), identity.cluster) &&
                      read_id(record.disk_id(), identity.disk) &&
                      read_id(record.process_id(), identity.process) &&
-                     identity.features.min <= identity.features.max && is_address(identity.address);
+                     identity.versions.min <= identity.versions.max && is_address(identity.address);
   if (!whole) {
     return fail(Refusal::kMalformedHello);
   }

@@ -20,34 +20,35 @@ namespace godwit::peer {
 // 128 random bits.
 using Id = std::array<std::byte, 16>;
 
-// The feature levels from which streams carry pulses (frame.h) and nodes send progress notes
-// (broker/shard_server/transport). A node of level 1 would refuse both.
-inline constexpr std::uint32_t kPulseLevel = 2;
-inline constexpr std::uint32_t kProgressLevel = 2;
-// From this level on, replicas apply the leader's verdicts in an entry
+// The peer versions from which streams carry pulses (frame.h) and nodes send progress notes
+// (broker/shard_server/transport). A node of version 1 would refuse both.
+inline constexpr std::uint32_t kPulseVersion = 2;
+inline constexpr std::uint32_t kProgressVersion = 2;
+// From this version on, replicas apply the leader's verdicts in an entry
 // (broker/shard_server/leader/leader_rules.h).
-inline constexpr std::uint32_t kVerdictLevel = 3;
-// From this level on, a node whose heartbeats are late sends delay notes on the status stream
+inline constexpr std::uint32_t kVerdictVersion = 3;
+// From this version on, a node whose heartbeats are late sends delay notes on the status stream
 // (broker/shard_server/transport).
-inline constexpr std::uint32_t kDelayLevel = 3;
-// From this level on, nodes have a meta group, and send reports on the status stream. They accept
+inline constexpr std::uint32_t kDelayVersion = 3;
+// From this version on, nodes have a meta group, and send reports on the status stream. They accept
 // streams from nodes that are not members (security/roster.h).
-inline constexpr std::uint32_t kMembershipLevel = 4;
-// From this level on, a leader's lease is so short that its followers may elect early when its
+inline constexpr std::uint32_t kMembershipVersion = 4;
+// From this version on, a leader's lease is so short that its followers may elect early when its
 // streams end (raft::Options::lost_leader_percent).
-inline constexpr std::uint32_t kEarlyElectionLevel = 5;
-// From this level on, nodes answer an operator's calls on the status stream, and replicas apply the
-// command Purge (broker/admin).
-inline constexpr std::uint32_t kAdministrationLevel = 6;
-// From this level on, a node knows membership::kScaleLevel. It reads deliveries that share a
-// message.
-inline constexpr std::uint32_t kScaleLevel = 7;
+inline constexpr std::uint32_t kEarlyElectionVersion = 5;
+// From this version on, nodes answer an operator's calls on the status stream, and replicas apply
+// the command Purge (broker/admin).
+inline constexpr std::uint32_t kAdministrationVersion = 6;
+// From this version on, a node reads deliveries that share a message.
+inline constexpr std::uint32_t kSharedMessageVersion = 7;
+// Each feature level needs a version of its own (cluster/membership/features.h).
+inline constexpr std::uint32_t kNewestVersion = 8;
 
-// The range of feature levels that a version of Godwit supports.
-struct FeatureRange {
+// A node speaks these peer versions. Two nodes use the highest that both speak.
+struct VersionRange {
   std::uint32_t min = 1;
-  std::uint32_t max = 7;
-  friend bool operator==(const FeatureRange&, const FeatureRange&) = default;
+  std::uint32_t max = kNewestVersion;
+  friend bool operator==(const VersionRange&, const VersionRange&) = default;
 };
 
 struct Identity {
@@ -55,7 +56,7 @@ struct Identity {
   NodeId node;  // 0 until the cluster has admitted the node.
   Id disk{};
   Id process{};  // Chosen at random at each start.
-  FeatureRange features;
+  VersionRange versions;
   std::string address;  // "name:port", by which the others know this node.
   friend bool operator==(const Identity&, const Identity&) = default;
 };

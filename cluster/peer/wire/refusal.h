@@ -13,7 +13,7 @@ enum class Refusal : std::uint8_t {
   // These reasons refuse a stream at its start.
   kMalformedHello,
   kWrongCluster,
-  kWrongVersion,      // The nodes have no feature level in common.
+  kWrongVersion,      // The nodes have no peer version in common.
   kWrongAddress,      // The address is unknown here, or is not the one that was dialed.
   kWrongCertificate,  // The certificate is for another name.
   kOtherDisk,         // The node has lost its disk, or another node uses its id.

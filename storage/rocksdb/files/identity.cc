@@ -113,14 +113,14 @@ Result<Identity> parse_format(const std::string& path, std::string_view text) {
     return fail(damaged_identity(path));
   }
   unsigned format = kFirstFormat;
-  while (format <= kScaleFormat && *version != std::to_string(format)) {
+  while (format <= kNewestFormat && *version != std::to_string(format)) {
     ++format;
   }
-  if (format > kScaleFormat) {
+  if (format > kNewestFormat) {
     return fail(Error{fmt::format(
         "{}: the store has format version {}, and this program knows versions up to {}. Start the "
         "version of Godwit that wrote it, or a newer one.",
-        path, *version, kScaleFormat)});
+        path, *version, kNewestFormat)});
   }
   const auto cluster = take_id(rest, "cluster");
   const auto node = take_id(rest, "node");

@@ -27,8 +27,7 @@ struct Id {
 
 // The formats of a store (docs/compatibility.md). Each belongs to the feature level of its number.
 inline constexpr unsigned kFirstFormat = 1;
-inline constexpr unsigned kFormatWithNewMembers = 2;  // The cluster has replaced a node or replica.
-inline constexpr unsigned kScaleFormat = 3;           // Large payloads may be stored once.
+inline constexpr unsigned kNewestFormat = 4;
 
 struct Identity {
   Id cluster;

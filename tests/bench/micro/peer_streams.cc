@@ -59,7 +59,7 @@ class Node final : public Receiver, public Clock, public Random, public LogSink 
     ended_ += outcomes.size();
     changed_.notify_one();
   }
-  void peer_up(const Identity& /*peer*/, std::uint32_t /*level*/) override {
+  void peer_up(const Identity& /*peer*/, std::uint32_t /*version*/) override {
     const std::lock_guard lock(mutex_);
     up_ = true;
     changed_.notify_one();

@@ -40,7 +40,7 @@ Venue::Venue(const Scene& scene)
   }
   options_.policy = policies_.front();
   if (scene.setup != Setup::kCluster) {
-    disk_.level = membership::kScaleLevel;
+    disk_.level = membership::kNewestLevel;
     start_single(Instant(std::chrono::hours(1)));
     return;
   }

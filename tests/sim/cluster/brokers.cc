@@ -169,8 +169,10 @@ void Brokers::work(std::size_t place, std::uint64_t steps) {
   shard_server::ShardServer& its = server(place);
   note(gossip_.look(place, its.gossip()));
   look_at_edge_ids(place);
-  if (its.shards().identity().level < layout_.level && !its.members().needs_mark()) {
-    its.members().promise_level();  // A node refuses until it has heard from all its peers.
+  if (its.shards().identity().level < layout_.level &&
+      its.members().level_to_mark() < layout_.level) {
+    its.members().promise_level(
+        layout_.level);  // A node refuses until it has heard from all its peers.
   }
 }
 

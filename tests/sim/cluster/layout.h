@@ -13,7 +13,7 @@ namespace godwit::cluster_sim {
 struct Layout {
   std::size_t storage_nodes = shard_server::kNodes;
   std::size_t edges = 0;  // They have the last places.
-  std::uint32_t level = membership::kScaleLevel;
+  std::uint32_t level = membership::kNewestLevel;
   shard_server::ServerLimits limits;
   bool is_spread = false;
   Duration recopy_after = std::chrono::minutes(10);

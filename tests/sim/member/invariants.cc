@@ -12,16 +12,16 @@ using shard_server::kShards;
 namespace {
 
 std::string look_at_level(shard_server::ServerCluster& cluster, std::size_t place) {
-  if (cluster.server(place).shards().identity().level < membership::kScaleLevel) {
+  const std::uint32_t level = cluster.server(place).shards().identity().level;
+  if (level <= membership::kChangesLevel) {
     return {};
   }
   for (std::size_t other = 0; other < kNodes; ++other) {
-    if (cluster.runs(other) && cluster.disk(other).known_level < membership::kScaleLevel) {
+    if (cluster.runs(other) && cluster.disk(other).known_level < level) {
       return "the level has risen beside an outdated member";
     }
   }
-  return cluster.disk(place).level < membership::kScaleLevel ? "a store lacks the mark of its level"
-                                                             : "";
+  return cluster.disk(place).level < level ? "a store lacks the mark of its level" : "";
 }
 
 }  // namespace

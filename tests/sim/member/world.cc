@@ -44,7 +44,11 @@ class World {
                 .peer_batches_lost = one_in(2) ? below(10) : 0,
                 .chunks_damaged = one_in(3) ? below(10) : 0,
                 .delay_max = ServerCluster::kRound * static_cast<int>(below(4))},
-        fault_one_in_(20 + below(100)) {}
+        fault_one_in_(20 + below(100)),
+        outdated_level_(membership::kChangesLevel +
+                        static_cast<std::uint32_t>(
+                            seed / 2 % (membership::kNewestLevel - membership::kChangesLevel))),
+        level_requests_(static_cast<std::uint32_t>(seed / 8)) {}
 
   testkit::SeedOutcome run() {
     if (one_in(3)) {
@@ -119,7 +123,7 @@ class World {
     }
     const bool has_lost_writes = cluster_.disk(place).has_lost_writes;
     cluster_.disk(place).known_level =
-        place == outdated_ ? membership::kChangesLevel : membership::kScaleLevel;
+        place == outdated_ ? outdated_level_ : membership::kNewestLevel;
     cluster_.start(place);
     invariants_.started(place);
     say(place, fmt::format("{} disk {}", cluster_.runs(place) ? "starts with" : "refuses",
@@ -151,8 +155,10 @@ class World {
       restart(*std::exchange(outdated_, std::nullopt));
     }
     if (const std::size_t place = below(kNodes); one_in(60) && cluster_.runs(place)) {
-      say(place, "is asked to raise the level");
-      cluster_.server(place).members().promise_level();
+      // The requests take turns, so that rises to two levels overlap.
+      const std::uint32_t level = membership::kNewestLevel - ++level_requests_ % 2;
+      say(place, fmt::format("is asked to raise the level to {}", level));
+      cluster_.server(place).members().promise_level(level);
     }
   }
 
@@ -247,8 +253,7 @@ class World {
     for (std::size_t place = 0; place < kNodes; ++place) {
       const raft::Log& log = log_of(place, membership::kMetaGroup);
       shard_server::ShardServer& server = cluster_.server(place);
-      const bool is_rising = server.members().needs_mark() &&
-                             server.shards().identity().level < membership::kScaleLevel;
+      const bool is_rising = server.shards().identity().level < server.members().level_to_mark();
       if (log.last().index != last || log.applied() != last || is_rising) {
         return false;
       }
@@ -410,6 +415,8 @@ class World {
   ServerCluster cluster_;
   const shard_server::NetworkFaults faults_;
   const std::size_t fault_one_in_;
+  const std::uint32_t outdated_level_;
+  std::uint32_t level_requests_;
   Operator operator_{cluster_};
   Invariants invariants_;
   std::optional<Copy> copy_;

@@ -76,7 +76,7 @@ void SimClient::publish(Message message, std::size_t filler) {
     // A clean client keeps to one way, because the other may overtake a message that it abandons.
     message.is_ordered =
         (!plan_.is_durable || number % 3 != 0) &&
-        node_->shards().server().shards().identity().level >= membership::kScaleLevel;
+        node_->shards().server().shards().identity().has(membership::Feature::kLargePayloads);
   }
   const auto id =
       client_.publish({.topic = mqtt::TopicName::from_checked(message.topic),

@@ -41,7 +41,7 @@ class World {
             seed, shard_server::limits_of_seed(seed),
             [this](const records::Answer& answer) { traffic_.hear(answer); },
             Disk{.serial = 1,
-                 .known_level = may_spread_ ? membership::kScaleLevel : membership::kChangesLevel},
+                 .known_level = may_spread_ ? membership::kNewestLevel : membership::kChangesLevel},
             kPlacesMax) {
     const bool has_zones = one_in(3);
     for (std::size_t place = 0; place < kPlacesMax && has_zones; ++place) {
@@ -393,7 +393,7 @@ class World {
   std::mt19937_64 random_;
   const bool readable_;
   const bool has_faults_;
-  const bool may_spread_;  // At kScaleLevel a sixth node would spread the cluster, so none starts.
+  const bool may_spread_;  // A sixth node would spread the cluster, so none starts.
   shard_server::ClusterTraffic traffic_;
   ServerCluster cluster_;
   Invariants invariants_;

@@ -59,8 +59,8 @@ class World {
     bool has_risen = true;
     for (std::size_t node = 0; node < kNodes; ++node) {
       ShardServer& server = cluster_.server(node);
-      server.members().promise_level();
-      has_risen = has_risen && server.shards().identity().level == membership::kScaleLevel;
+      server.members().promise_level(membership::kNewestLevel);
+      has_risen = has_risen && server.shards().identity().level == membership::kNewestLevel;
     }
     return has_risen;
   }

@@ -30,8 +30,8 @@ class Deployed : public testing::TestWithParam<Deployment> {
     }
   }
 
-  void start_at_scale_level(const testkit::WorldOptions& options) {
-    disk_.level = membership::kScaleLevel;
+  void start_at_newest_level(const testkit::WorldOptions& options) {
+    disk_.level = membership::kNewestLevel;
     start(options);
     if (cluster_ != nullptr) {
       cluster_->raise_level();

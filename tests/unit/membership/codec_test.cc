@@ -20,8 +20,8 @@ Report full_report() {
   report.unsettled = {raft::GroupId(2)};
   report.removal = {NodeId(2), true};
   report.zone = "east";
-  report.known_level = kScaleLevel + 1;
-  report.promised_level = kScaleLevel;
+  report.known_level = kNewestLevel + 1;
+  report.promised_level = kNewestLevel;
   report.is_stopping = report.lacks_space = report.needs_level = true;
   report.copied_bytes = std::uint64_t{1} << 40U;
   report.state = with_third_replaced();
@@ -49,10 +49,10 @@ bool refuses_report(const std::function<void(Report&)>& change) {
 
 TEST(MembershipCodec, keeps_a_level_that_it_knows_and_refuses_any_other) {
   const Record record{
-      .node = NodeId(1), .state = with_level_raised(), .promised_level = kScaleLevel};
+      .node = NodeId(1), .state = with_level_raised(), .promised_level = kNewestLevel};
   EXPECT_EQ(decode_record(encode(record), kShape), record);
   EXPECT_TRUE(refuses_state([](State& state) { state.stored_level = kChangesLevel; }));
-  EXPECT_TRUE(refuses_state([](State& state) { state.stored_level = kScaleLevel + 1; }));
+  EXPECT_TRUE(refuses_state([](State& state) { state.stored_level = kNewestLevel + 1; }));
 }
 
 TEST(MembershipCodec, reads_what_it_has_written) {

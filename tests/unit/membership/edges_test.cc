@@ -19,6 +19,7 @@ const Address kEdge = edge_address(0);
 Peer edge_applicant(std::uint64_t its_disk) {
   Peer peer = applicant(its_disk);
   peer.report.is_edge = true;
+  peer.report.known_level = kNewestLevel;
   peer.report.replicas.clear();
   return peer;
 }
@@ -130,7 +131,7 @@ TEST_F(EdgeNodes, come_and_go_in_one_state_and_leave_the_storage_nodes_as_they_a
   EXPECT_EQ(state().nodes, founded().nodes);
   EXPECT_EQ(state().placement, founded().placement);
   EXPECT_EQ(all_.at(kEdge).addresses().size(), 22U);
-  EXPECT_FALSE(all_.at(kEdge).needs_mark());
+  EXPECT_EQ(all_.at(kEdge).level_to_mark(), 0U);
   for (std::size_t number = 0; number < 20; ++number) {
     end(edge_address(number));
   }
@@ -162,7 +163,7 @@ TEST_F(EdgeNodes, wait_for_the_feature_level) {
   EXPECT_EQ(state(), founded());
   EXPECT_EQ(wait_at(kEdge), (Wait{Obstacle::kLowLevel, kEdge}));
   EXPECT_EQ(wait_at(kFirst), wait_at(kEdge));
-  all_.at(kFirst).promise_level();
+  all_.at(kFirst).promise_level(kNewestLevel);
   run();
   EXPECT_EQ(record(kEdge).node, kFirstEdgeNode);
 }
@@ -272,7 +273,7 @@ TEST_F(EdgeNodes, teach_nobody_a_state) {
 TEST(EdgePlan, needs_no_report_of_the_latest_edges_to_replace_a_node) {
   Peers peers = members(with_level_raised());
   peers[kThird] = applicant(9);
-  peers[kThird].report.known_level = kScaleLevel;
+  peers[kThird].report.known_level = kNewestLevel;
   peers[edge_address(1)] = edge_applicant(51);
   const State state = with_edge(kEdge);
   EXPECT_EQ(plan(state, peers, kShape).next, with_third_replaced(state));

@@ -50,17 +50,17 @@ TEST_F(Founding, begins_at_the_last_level_only_if_all_founders_know_it) {
   all_pledge();
   for (const Address& place : {kFirst, kSecond, kThird}) {
     EXPECT_EQ(step(kFirst).founded.value().level(), kFirstLevel);
-    peers_[place].report.known_level = kScaleLevel;
+    peers_[place].report.known_level = kNewestLevel;
   }
-  EXPECT_EQ(step(kFirst).founded.value().level(), kScaleLevel);
+  EXPECT_EQ(step(kFirst).founded.value().level(), kNewestLevel);
 }
 
 TEST_F(Founding, with_data_has_the_last_level_only_if_the_store_has_it) {
   peers_[kSecond].report.has_data = true;
-  peers_[kSecond].report.known_level = kScaleLevel;
+  peers_[kSecond].report.known_level = kNewestLevel;
   EXPECT_EQ(step(kSecond).founded.value().level(), kChangesLevel);
-  peers_[kSecond].report.promised_level = kScaleLevel;
-  EXPECT_EQ(step(kSecond).founded.value().level(), kScaleLevel);
+  peers_[kSecond].report.promised_level = kNewestLevel;
+  EXPECT_EQ(step(kSecond).founded.value().level(), kNewestLevel);
 }
 
 // P-18: the node that does not report may have the data of a cluster.

@@ -7,7 +7,7 @@
 #include <random>
 #include <tuple>
 
-#include "cluster/membership/votes.h"
+#include "cluster/membership/voters/votes.h"
 #include "tests/unit/membership/spread_model.h"
 
 namespace godwit::membership {

@@ -44,7 +44,7 @@ class MembershipTest : public testing::Test, private Random {
   void hear(const Address& from, const Peer& peer) { node_->hear(from, kReached, peer.report); }
   void hear_upgraded(const Address& from, std::uint32_t promised_level = 0) {
     Peer peer = member(founded(), from);
-    peer.report.known_level = kScaleLevel;
+    peer.report.known_level = kNewestLevel;
     peer.report.promised_level = promised_level;
     hear(from, peer);
     see(raft::ReplicaId(node_->record().node.value()), Condition::kVotes);
@@ -285,24 +285,24 @@ TEST_F(MembershipTest, asks_for_a_removal_and_a_level_for_a_limited_time) {
 TEST_F(MembershipTest, promises_the_level_only_if_all_know_it_and_reports_that_once_it_is_written) {
   start_founder(kFirst);
   hear_upgraded(kSecond);
-  node_->promise_level();
+  node_->promise_level(kNewestLevel);
   hear(kThird, member(founded(), kThird));
-  node_->promise_level();
+  node_->promise_level(kNewestLevel);
   hear_upgraded(kThird);
-  EXPECT_FALSE(node_->needs_mark());  // A refused request is forgotten.
-  node_->promise_level();
-  EXPECT_TRUE(node_->needs_mark());
+  EXPECT_EQ(node_->level_to_mark(), 0U);  // A refused request is forgotten.
+  node_->promise_level(kNewestLevel);
+  EXPECT_EQ(node_->level_to_mark(), kNewestLevel);
   EXPECT_EQ(own().promised_level, 0U);
   start(kFirst, 1, write().record);
-  EXPECT_EQ(own().promised_level, kScaleLevel);
+  EXPECT_EQ(own().promised_level, kNewestLevel);
 }
 
 TEST_F(MembershipTest, follows_the_promise_of_another_member_when_all_know_the_level) {
   start_founder(kFirst);
-  hear_upgraded(kSecond, kScaleLevel);
-  EXPECT_FALSE(node_->needs_mark());
+  hear_upgraded(kSecond, kNewestLevel);
+  EXPECT_EQ(node_->level_to_mark(), 0U);
   hear_upgraded(kThird);
-  EXPECT_EQ(write().record.promised_level, kScaleLevel);
+  EXPECT_EQ(write().record.promised_level, kNewestLevel);
 }
 
 TEST_F(MembershipTest, passes_a_state_only_to_nodes_that_know_its_level) {

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "cluster/membership/votes.h"
+#include "cluster/membership/voters/votes.h"
 #include "tests/unit/membership/spread_model.h"
 
 namespace godwit::membership {
@@ -54,7 +54,7 @@ TEST_F(MovesTest, a_sixth_node_spreads_the_cluster_only_at_level_3) {
   grow_to(6);
   EXPECT_EQ(wait, (Wait{Obstacle::kFull, address(6)}));
   EXPECT_NE(describe(Obstacle::kFull, "").find("godwit cluster copies 3"), std::string::npos);
-  state.stored_level = kScaleLevel;
+  state.stored_level = kNewestLevel;
   settle();
   EXPECT_EQ(state.ring.size(), 6U);
   EXPECT_EQ(replicas_to_move(state), 0U);

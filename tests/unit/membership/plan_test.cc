@@ -186,13 +186,13 @@ TEST_F(Plan, renews_no_replica_while_another_copy_of_its_group_lags) {
 }
 
 TEST_F(Plan, stores_the_last_level_when_every_member_has_promised_it) {
-  at(kFirst).known_level = at(kSecond).known_level = kScaleLevel;
+  at(kFirst).known_level = at(kSecond).known_level = kNewestLevel;
   EXPECT_TRUE(rests());
-  at(kFirst).promised_level = at(kSecond).promised_level = kScaleLevel;
+  at(kFirst).promised_level = at(kSecond).promised_level = kNewestLevel;
   EXPECT_TRUE(waits(Obstacle::kOutdated, kThird));
-  at(kThird).known_level = kScaleLevel;
+  at(kThird).known_level = kNewestLevel;
   EXPECT_TRUE(rests());
-  at(kThird).promised_level = kScaleLevel;
+  at(kThird).promised_level = kNewestLevel;
   EXPECT_EQ(decide().next, with_level_raised());
   const Peer third = std::exchange(peers_[kThird], {});
   EXPECT_TRUE(waits(Obstacle::kSilent, kThird));
@@ -201,11 +201,40 @@ TEST_F(Plan, stores_the_last_level_when_every_member_has_promised_it) {
   EXPECT_TRUE(rests());
 }
 
+TEST_F(Plan, rises_only_as_far_as_the_lowest_promise) {
+  for (const Address& address : {kFirst, kSecond, kThird}) {
+    at(address).known_level = at(address).promised_level = kNewestLevel;
+  }
+  at(kThird).promised_level = kNewestLevel - 1;
+  EXPECT_EQ(decide().next.value().level(), kNewestLevel - 1);
+}
+
+TEST_F(Plan, waits_for_an_edge_node_that_has_joined_after_the_promises) {
+  State state = with_level_raised();
+  state.store_level(kNewestLevel - 1);
+  state.last_edge = kFirstEdgeNode;
+  state.edges.push_back({kFirstEdgeNode, Place(), disk(9), "edge:1"});
+  know(state);
+  for (const Address& address : {kFirst, kSecond, kThird}) {
+    at(address).known_level = at(address).promised_level = kNewestLevel;
+  }
+  peers_["edge:1"] = {Contact::kReports,
+                      {.disk = disk(9),
+                       .node = kFirstEdgeNode,
+                       .foundation = state.foundation,
+                       .version = state.version,
+                       .known_level = kNewestLevel - 1,
+                       .is_edge = true}};
+  EXPECT_TRUE(waits(Obstacle::kOutdated, "edge:1"));
+  at("edge:1").known_level = kNewestLevel;
+  EXPECT_EQ(decide().next.value().level(), kNewestLevel);
+}
+
 TEST_F(Plan, admits_only_an_applicant_that_knows_the_level) {
   know(with_level_raised());
   peers_[kThird] = applicant(9);
   EXPECT_TRUE(waits(Obstacle::kOutdated, kThird));
-  at(kThird).known_level = kScaleLevel;
+  at(kThird).known_level = kNewestLevel;
   EXPECT_EQ(decide().next, with_third_replaced(with_level_raised()));
 }
 

@@ -49,7 +49,7 @@ struct SpreadModel {
       std::ranges::transform(state.nodes, std::back_inserter(report.reached), &Node::id);
     }
     report.zone = zone(number);
-    report.known_level = kScaleLevel;
+    report.known_level = kNewestLevel;
     report.spare = raft::ReplicaId(1000 * state.version + number);
     return peer;
   }

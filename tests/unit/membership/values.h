@@ -40,7 +40,7 @@ inline raft::Configuration configuration(std::vector<raft::Member> voters,
 
 inline State with_level_raised(State state = founded()) {
   ++state.version;
-  state.stored_level = kScaleLevel;
+  state.stored_level = kNewestLevel;
   return state;
 }
 

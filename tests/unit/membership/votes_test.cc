@@ -1,4 +1,4 @@
-#include "cluster/membership/votes.h"
+#include "cluster/membership/voters/votes.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

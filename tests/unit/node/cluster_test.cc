@@ -142,8 +142,8 @@ TEST_F(ClusterStore, of_a_node_alone_changes_its_mode_only_without_a_log) {
   {
     const auto store = NodeStore::open(config_, log_, config::plan_of(same_id)).value();
     EXPECT_TRUE(store->member().record.has_data);
-    EXPECT_EQ(store->identity().format, storage::rocks::kScaleFormat);
-    EXPECT_EQ(store->level(), membership::kScaleLevel);
+    EXPECT_EQ(store->identity().format, storage::rocks::kNewestFormat);
+    EXPECT_EQ(store->level(), membership::kNewestLevel);
     const FoundReplica shard = store->take_shards().back();
     EXPECT_EQ(shard.recovered.log_first, next(shard.recovered.applied.last.index));
   }
@@ -198,14 +198,14 @@ TEST_F(ClusterStore, gets_the_second_format_once_its_state_is_past_the_first) {
     shard_server::put_record(record, batch);
     store->cycle().create(std::vector<replica::NewReplica>(), batch);
   }
-  EXPECT_EQ(open_as(1)->identity().format, storage::rocks::kFormatWithNewMembers);
+  EXPECT_EQ(open_as(1)->identity().format, membership::kChangesLevel);
 }
 
 TEST_F(ClusterStore, has_the_level_of_its_state_even_if_it_is_marked_for_a_higher_one) {
   become_founder(1);
-  ASSERT_TRUE(open_as(1)->mark_scale_level());
+  ASSERT_TRUE(open_as(1)->mark(membership::kNewestLevel));
   const auto store = open_as(1);
-  EXPECT_TRUE(store->has_scale_mark());
+  EXPECT_EQ(store->identity().format, storage::rocks::kNewestFormat);
   EXPECT_EQ(store->level(), membership::kFirstLevel);
 }
 

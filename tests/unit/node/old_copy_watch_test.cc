@@ -35,8 +35,8 @@ class OldCopyWatchTest : public testing::Test {
   // Node 1 starts with `entries`, reports `committed`, and receives the reply.
   void run(std::uint64_t entries, std::uint64_t committed, std::uint64_t version = 0) {
     node_.emplace(NodeId(1), peer::Id{std::byte{++starts_}}, folder_.path(""), entries, version);
-    node_->watch.meet(NodeId(2), peer::kProgressLevel);
-    witness_->watch.meet(NodeId(1), peer::kProgressLevel);
+    node_->watch.meet(NodeId(2), peer::kProgressVersion);
+    witness_->watch.meet(NodeId(1), peer::kProgressVersion);
     tell(*witness_, *node_, 0);  // The witness still reports on the previous process.
     tell(*node_, *witness_, committed, version);
     tell(*witness_, *node_, 0);
@@ -118,9 +118,9 @@ TEST_F(OldCopyWatchTest, ignores_a_damaged_file_and_replaces_it) {
 TEST_F(OldCopyWatchTest, sends_only_what_has_changed_and_nothing_to_an_earlier_version) {
   run(0, 100);
   EXPECT_EQ(tell(*node_, *witness_, 100), 0);
-  node_->watch.meet(NodeId(2), peer::kProgressLevel);
+  node_->watch.meet(NodeId(2), peer::kProgressVersion);
   EXPECT_EQ(tell(*node_, *witness_, 100), 1);
-  node_->watch.meet(NodeId(2), peer::kProgressLevel - 1);
+  node_->watch.meet(NodeId(2), peer::kProgressVersion - 1);
   EXPECT_EQ(tell(*node_, *witness_, 101), 0);
 }
 
@@ -187,7 +187,7 @@ TEST_F(OldCopyWatchTest, tells_the_nodes_of_a_large_cluster_in_turn) {
   for (std::uint64_t id = 1; id <= 3 * OldCopyWatch::kNotesMax; ++id) {
     members[NodeId(id)] = "a:1";
     witness_->watch.expect(members);
-    witness_->watch.meet(NodeId(id), peer::kProgressLevel);
+    witness_->watch.meet(NodeId(id), peer::kProgressVersion);
   }
   std::set<NodeId> told;
   for (std::uint64_t call = 1; call <= 3; ++call) {

@@ -12,7 +12,7 @@ namespace {
 
 Settings with_meta_group(std::uint64_t number) {
   Settings settings = settings_of(number);
-  settings.self.features = {};
+  settings.self.versions = {};
   return settings;
 }
 
@@ -110,7 +110,7 @@ TEST(Applicant, learns_that_a_node_of_an_earlier_version_is_in_the_way) {
   TestNode applicant(with_meta_group(0));
   TestNode earlier(settings_of(1));
   earlier.connect({{applicant.address(), NodeId(3), std::nullopt}});
-  applicant.connect_as({.level_min = kMembershipLevel, .all = {{earlier.address(), {}, {}}}});
+  applicant.connect_as({.version_min = kMembershipVersion, .all = {{earlier.address(), {}, {}}}});
   applicant.wait_for_dial_refused(earlier.address(), Refusal::kWrongVersion);
   EXPECT_TRUE(earlier.processes(NodeId(3)).empty());
 }

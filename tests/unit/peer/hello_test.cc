@@ -18,7 +18,7 @@ Hello hello() {
                        .node = NodeId(2),
                        .disk = filled_id(3),
                        .process = filled_id(4),
-                       .features = {1, 2},
+                       .versions = {1, 2},
                        .address = "a:7"},
           .credit_bytes = 5};
 }
@@ -53,7 +53,7 @@ TEST(Hello, is_refused_when_a_part_is_missing_or_impossible) {
   EXPECT_TRUE(refused([](Identity& identity) { identity.address = "a"; }));
   EXPECT_TRUE(refused([](Identity& identity) { identity.address = "a\n:7"; }));
   EXPECT_TRUE(refused([](Identity& identity) { identity.address = std::string(300, 'a') + ":7"; }));
-  EXPECT_TRUE(refused([](Identity& identity) { identity.features = {3, 2}; }));
+  EXPECT_TRUE(refused([](Identity& identity) { identity.versions = {3, 2}; }));
   const Bytes whole = encode(hello());
   EXPECT_EQ(decode_hello(ByteView(whole).first(40)), fail(Refusal::kMalformedHello));
   EXPECT_EQ(decode_hello({}), fail(Refusal::kMalformedHello));

@@ -146,7 +146,7 @@ TEST(Peers, a_cut_wire_is_noticed_and_mended) {
 // Node `number` has all features of this version, and closes a silent connection after 1.8 s.
 Settings with_pulses(std::uint64_t number) {
   Settings settings = settings_of(number);
-  settings.self.features = {};
+  settings.self.versions = {};
   settings.ping_interval = std::chrono::milliseconds(900);
   settings.ping_deadline = std::chrono::milliseconds(900);
   return settings;
@@ -239,7 +239,7 @@ TEST(Peers, a_refusal_that_lasts_is_logged_once_and_both_sides_know_of_it) {
 
 TEST(Peers, a_version_too_far_away_is_refused) {
   Settings settings = settings_of(2);
-  settings.self.features = {2, 3};
+  settings.self.versions = {2, 3};
   expect_refused(settings, Refusal::kWrongVersion);
 }
 
@@ -291,7 +291,7 @@ TEST(Peers, a_port_in_use_is_an_error_at_the_start) {
   class Nobody final : public Receiver, public Clock, public Random, public LogSink {
     bool receive(Received& /*received*/) override { return true; }
     void sent(const std::vector<Sent>& /*outcomes*/) override {}
-    void peer_up(const Identity& /*peer*/, std::uint32_t /*level*/) override {}
+    void peer_up(const Identity& /*peer*/, std::uint32_t /*version*/) override {}
     void peer_down(const Identity& /*peer*/) override {}
     void dial_failed(const std::string& /*address*/, std::optional<Refusal> /*why*/) override {}
     [[nodiscard]] Instant now() const override { return {}; }

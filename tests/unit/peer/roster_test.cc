@@ -7,24 +7,24 @@ namespace {
 
 Identity node(std::uint64_t number, std::uint8_t process) {
   Identity identity{.node = NodeId(number),
-                    .features = {2, kMembershipLevel},
+                    .versions = {2, kMembershipVersion},
                     .address = "node-" + std::to_string(number) + ":7000"};
   identity.process.back() = std::byte{process};
   return identity;
 }
 
 Identity without_meta_group(Identity identity) {
-  identity.features.max = kMembershipLevel - 1;
+  identity.versions.max = kMembershipVersion - 1;
   return identity;
 }
 
-Roster::Accepted as_member(std::uint64_t number, std::uint32_t level = kMembershipLevel) {
-  return {NodeId(number), level};
+Roster::Accepted as_member(std::uint64_t number, std::uint32_t version = kMembershipVersion) {
+  return {NodeId(number), version};
 }
 
 // Returns how the node at the address of the node `number` is accepted if it is not that node.
 Roster::Accepted as_guest(std::uint64_t number) {
-  return {guest_at(node(number, 1).address), kMembershipLevel};
+  return {guest_at(node(number, 1).address), kMembershipVersion};
 }
 
 class RosterTest : public testing::Test {
@@ -45,26 +45,26 @@ TEST_F(RosterTest, lets_in_who_is_expected) {
 
 TEST_F(RosterTest, speaks_the_highest_level_that_both_can) {
   Identity other = node(2, 1);
-  other.features = {1, 2};
+  other.versions = {1, 2};
   EXPECT_EQ(roster_.judge(other, {}), as_member(2, 2));
-  other.features = {3, 9};
+  other.versions = {3, 9};
   EXPECT_EQ(roster_.judge(other, {}), as_member(2, 4));
-  other.features = {1, 1};
+  other.versions = {1, 1};
   EXPECT_EQ(roster_.judge(other, {}), fail(Refusal::kWrongVersion));
-  other.features = {5, 9};
+  other.versions = {5, 9};
   EXPECT_EQ(roster_.judge(other, {}), fail(Refusal::kWrongVersion));
 }
 
 TEST_F(RosterTest, says_the_id_and_the_lowest_level_that_it_was_given_last) {
   members_.self = NodeId(4);
-  members_.level_min = kMembershipLevel;
+  members_.version_min = kMembershipVersion;
   roster_.expect(members_);
   EXPECT_EQ(roster_.self().node, NodeId(4));
-  EXPECT_EQ(roster_.self().features.min, kMembershipLevel);
+  EXPECT_EQ(roster_.self().versions.min, kMembershipVersion);
   EXPECT_EQ(roster_.judge(without_meta_group(node(2, 1)), {}), fail(Refusal::kWrongVersion));
-  members_.level_min = 1;
+  members_.version_min = 1;
   roster_.expect(members_);
-  EXPECT_EQ(roster_.self().features, node(1, 1).features);
+  EXPECT_EQ(roster_.self().versions, node(1, 1).versions);
 }
 
 TEST_F(RosterTest, refuses_another_cluster_and_takes_a_stranger_for_a_guest) {

@@ -32,7 +32,7 @@ Settings settings_of(std::uint64_t number) {
                    .node = NodeId(number),
                    .disk = id(number),
                    .process = id(++processes),
-                   .features = {1, 1},
+                   .versions = {1, 1},
                    .address = "localhost:0"};
   settings.threads = number % 2 == 0 ? 3 : 1;
   settings.redial_first = std::chrono::milliseconds(20);
@@ -193,7 +193,7 @@ void TestNode::sent(const std::vector<Sent>& outcomes) {
   changed_.notify_all();
 }
 
-void TestNode::peer_up(const Identity& peer, std::uint32_t /*level*/) {
+void TestNode::peer_up(const Identity& peer, std::uint32_t /*version*/) {
   const std::lock_guard lock(mutex_);
   EXPECT_TRUE(up_.insert(peer.node).second);
   note_thread(peer.node);

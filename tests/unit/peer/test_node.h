@@ -69,7 +69,7 @@ class TestNode final : Receiver, Clock, Random, LogSink {
  private:
   bool receive(Received& received) override;
   void sent(const std::vector<Sent>& outcomes) override;
-  void peer_up(const Identity& peer, std::uint32_t level) override;
+  void peer_up(const Identity& peer, std::uint32_t version) override;
   void peer_down(const Identity& peer) override;
   void dial_failed(const std::string& address, std::optional<Refusal> why) override;
   [[nodiscard]] Instant now() const override;

@@ -138,8 +138,8 @@ TEST_F(Directory, of_another_version_is_refused) {
 TEST_F(Directory, keeps_its_ids_when_its_format_is_raised_and_never_lowers_that) {
   found();
   set_content(file("FORMAT.next"), std::string(1'000, 'x'));  // A crash may leave this file.
-  identity_.format = kFormatWithNewMembers;
-  for (const unsigned format : {kFormatWithNewMembers, kFormatWithNewMembers, kFirstFormat}) {
+  identity_.format = 2U;
+  for (const unsigned format : {2U, 2U, kFirstFormat}) {
     auto directory = open().value();
     ASSERT_TRUE(directory.raise_format(format));
     EXPECT_EQ(directory.identity(), identity_);
@@ -150,11 +150,11 @@ TEST_F(Directory, keeps_its_ids_when_its_format_is_raised_and_never_lowers_that)
 }
 
 TEST_F(Directory, has_a_format_text_that_is_read_back_in_the_known_versions_only) {
-  for (const unsigned format : {kFirstFormat, kFormatWithNewMembers, kScaleFormat}) {
+  for (const unsigned format : {kFirstFormat, 2U, 3U, kNewestFormat}) {
     identity_.format = format;
     EXPECT_EQ(parse_format("FORMAT", format_text(identity_)).value(), identity_);
   }
-  for (const unsigned format : {0U, 4U, 21U}) {
+  for (const unsigned format : {0U, kNewestFormat + 1, 21U}) {
     identity_.format = format;
     EXPECT_FALSE(parse_format("FORMAT", format_text(identity_))) << format;
   }

@@ -104,7 +104,7 @@ TEST_F(BackupTest, has_a_shared_payload_once_and_is_refused_without_it) {
   }
   disk_.store.write(batch, storage::Sync::kYes);
   std::string backup(as_text(bytes_of(*read(disk_))));
-  EXPECT_TRUE(backup.starts_with(kScaleBackupFirstLine));
+  EXPECT_TRUE(backup.starts_with(kSecondFormatFirstLine));
   Disk restored;
   ASSERT_TRUE(restore(as_bytes(backup), restored));
   EXPECT_EQ(as_text(shard::read_piece(restored.store, ref, 0).value()), payload);

@@ -154,7 +154,7 @@ class SpreadBackupTest : public testing::Test, public BackupGatherer::Port {
     }
     BackupIntake intake(disk.store, disk.markers, kSpreadHeader);
     BackupParser parser;
-    parser.add(as_bytes(kScaleBackupFirstLine));
+    parser.add(as_bytes(kSecondFormatFirstLine));
     auto record = gatherer.next();
     for (; record && *record; record = gatherer.next()) {
       parser.add(**record);

@@ -17,7 +17,7 @@ constexpr NodeId kOther(2);
 class CallsTest : public testing::Test {
  protected:
   CallsTest() {
-    asker_.up(kOther, peer::kAdministrationLevel);
+    asker_.up(kOther, peer::kAdministrationVersion);
     other_.set_handler([this](const std::string& /*question*/, Calls::Reply reply) {
       open_.push_back(std::move(reply));
     });
@@ -51,7 +51,7 @@ TEST_F(CallsTest, a_lost_stream_an_earlier_version_and_a_long_answer_give_nothin
   ask();
   asker_.down(kOther);
   ask();
-  asker_.up(kOther, peer::kAdministrationLevel - 1);
+  asker_.up(kOther, peer::kAdministrationVersion - 1);
   ask();
   EXPECT_THAT(answers_, ElementsAre("none", "none", "none", "none"));
   EXPECT_EQ(open_.size(), 2);

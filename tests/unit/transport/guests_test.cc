@@ -27,7 +27,7 @@ class GuestsTest : public testing::Test, PeerEventReceiver, peer::Sender, Clock,
 
   // The other node sends something of every kind.
   void send_everything() {
-    static_cast<peer::Receiver&>(there_).peer_up({.node = NodeId(1)}, peer::kMembershipLevel);
+    static_cast<peer::Receiver&>(there_).peer_up({.node = NodeId(1)}, peer::kMembershipVersion);
     shard_server::ToPeers said;
     said.reports.push_back({NodeId(1), report_});
     said.frames[NodeId(1)].messages.push_back({raft::GroupId(1), raft::ReplicaId(2),
@@ -139,7 +139,8 @@ TEST_F(GuestsTest, calls_go_to_edge_nodes_and_come_from_them) {
   std::string asked;
   here_.calls().set_handler(
       [&](const std::string& question, const auto& /*reply*/) { asked = question; });
-  static_cast<peer::Receiver&>(there_).peer_up({.node = kFirstEdgeNode}, peer::kScaleLevel);
+  static_cast<peer::Receiver&>(there_).peer_up({.node = kFirstEdgeNode},
+                                               peer::kSharedMessageVersion);
   there_.calls().call(kFirstEdgeNode, "clients", [](const auto& /*answer*/) {});
   receive_as(kFirstEdgeNode);
   EXPECT_EQ(asked, "clients");
@@ -156,7 +157,8 @@ TEST_F(GuestsTest, a_report_of_another_shape_is_dropped_whoever_sends_it) {
 }
 
 TEST_F(GuestsTest, a_guest_gets_no_delay_notes) {
-  static_cast<peer::Receiver&>(there_).peer_up({.node = peer::kFirstGuest}, peer::kMembershipLevel);
+  static_cast<peer::Receiver&>(there_).peer_up({.node = peer::kFirstGuest},
+                                               peer::kMembershipVersion);
   EXPECT_FALSE(there_.announce_delay(true));
 }
 

@@ -84,9 +84,9 @@ Outcome<Done> set_rule(const Call& call) {
   if (!parsed) {
     return problem(kInvalid, parsed.error().front().text);
   }
-  if (!call.host().has_scale_level() &&
-      access::Policy::parse(rule, "rule").value()->uses_grants()) {
-    return needs_scale_level("Stored rules with roles or attributes");
+  if (const auto allowed = call.require(membership::Feature::kRulesWithGrants);
+      !allowed && access::Policy::parse(rule, "rule").value()->uses_grants()) {
+    return fail(allowed.error());
   }
   const bool denies_users = std::ranges::any_of(*parsed, [](const access::Rule& one) {
     return !one.allow &&

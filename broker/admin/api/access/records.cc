@@ -40,13 +40,6 @@ Outcome<void> require_unused_name(const Call& call, std::string_view kind,
 
 }  // namespace
 
-// Raising the level ends the way back to a release, so that is left to the operator.
-tl::unexpected<Problem> needs_scale_level(std::string_view things) {
-  return problem(kRefused, fmt::format("Nothing is changed. {} need feature level 3. Upgrade all "
-                                       "nodes, and run `godwit cluster raise-level`.",
-                                       things));
-}
-
 std::size_t room_for(const StoredAccess& stored, std::string_view kind) {
   return bound_of_records(kind) - std::min(bound_of_records(kind), stored.count(kind));
 }
@@ -57,10 +50,8 @@ Outcome<void> check_room(const Call& call, std::string_view kind, std::size_t co
     return problem(kRefused, fmt::format("Nothing is changed. At most {} {}s can be stored.",
                                          bound_of_records(kind), kind));
   }
-  if (count > 0 && access->stored.size() + count > kReleasedRecordsMax &&
-      !call.host().has_scale_level()) {
-    return needs_scale_level(
-        fmt::format("More than {} stored users, rules and bans", kReleasedRecordsMax));
+  if (count > 0 && access->stored.size() + count > kReleasedRecordsMax) {
+    return call.require(membership::Feature::kManyUsers);
   }
   return {};
 }

@@ -21,8 +21,6 @@ struct Success {
 };
 
 [[nodiscard]] tl::unexpected<Problem> reserved_for_connectors();
-// `things` is the subject of a sentence, in the plural.
-[[nodiscard]] tl::unexpected<Problem> needs_scale_level(std::string_view things);
 
 // Returns how many more records of this kind its bound allows.
 [[nodiscard]] std::size_t room_for(const StoredAccess& stored, std::string_view kind);

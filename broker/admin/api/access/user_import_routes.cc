@@ -115,8 +115,8 @@ Outcome<void> store_user_batch(const Call& call, const AccessState& before,
 }
 
 Outcome<ImportedUsers> import_users(const Call& call) {
-  if (!call.host().has_scale_level()) {
-    return needs_scale_level("Imports of users");
+  if (const auto allowed = call.require(membership::Feature::kManyUsers); !allowed) {
+    return fail(allowed.error());
   }
   auto users = read_user_batch(call.text("users"));
   if (!users) {

@@ -92,8 +92,8 @@ Outcome<Done> set_user(const Call& call) {
 }
 
 Outcome<UserToken> draw_token(const Call& call) {
-  if (!call.host().has_scale_level()) {
-    return needs_scale_level("Stored users with drawn secrets");
+  if (const auto allowed = call.require(membership::Feature::kManyUsers); !allowed) {
+    return fail(allowed.error());
   }
   const std::string name = call.text("name");
   const access::DrawnSecret secret = call.host().draw_secret();

@@ -13,21 +13,6 @@ namespace godwit::admin {
 namespace {
 
 constexpr std::size_t kStoredConnectorsMax = 64;
-constexpr std::uint32_t kConnectorsLevel = 3;
-
-// Raising the level ends the way back to a release, so that is left to the operator.
-Outcome<void> check_connectors_level(const Call& call) {
-  ClusterFacts page;
-  auto visited = call.visits().service([&] { page = call.host().operations().cluster(); });
-  const bool is_low = call.host().shape().is_clustered ? page.level < kConnectorsLevel
-                                                       : page.available_level.has_value();
-  if (visited && is_low) {
-    return problem(kRefused,
-                   "Nothing is changed. Connectors need feature level 3. Upgrade all nodes, and "
-                   "run `godwit cluster raise-level`.");
-  }
-  return visited;
-}
 
 bool has_connector_record(const Call& call, std::string_view kind) {
   return call.host()
@@ -39,7 +24,7 @@ bool has_connector_record(const Call& call, std::string_view kind) {
 // Without `text`, the record is removed.
 Outcome<void> store_connector_record(const Call& call, std::string_view kind,
                                      const std::optional<std::string>& text) {
-  if (auto allowed = check_connectors_level(call); !allowed) {
+  if (auto allowed = call.require(membership::Feature::kConnectors); !allowed) {
     return allowed;
   }
   const std::string name = call.text("name");
@@ -213,7 +198,7 @@ Outcome<void> check_removal(const Call& call) {
 }  // namespace
 
 Outcome<Done> set_connector(const Call& call) {
-  const auto allowed = check_connectors_level(call);
+  const auto allowed = call.require(membership::Feature::kConnectors);
   const auto definition = allowed ? checked_definition(call) : fail(allowed.error());
   const auto stored = definition ? store_connector_record(call, kConnectorRecord, *definition)
                                  : fail(definition.error());

@@ -220,11 +220,11 @@ LevelRaised level_reached(std::uint32_t before, std::uint32_t level) {
                               : " already.")};
 }
 
-Outcome<LevelRaised> raise_feature_level(const Call& call) {
+Outcome<LevelRaised> rise_to(const Call& call, std::uint32_t target) {
   const Instant until = call.host().now() + kChangeTime;
   std::optional<std::uint32_t> before;
   LevelRise rise;
-  const auto step = [&] { rise = call.host().raise_level(); };
+  const auto step = [&] { rise = call.host().raise_level(target); };
   do {
     if (const auto visited = call.visits().shard_server(step); !visited && !before) {
       return fail(visited.error());
@@ -241,6 +241,10 @@ Outcome<LevelRaised> raise_feature_level(const Call& call) {
                  "The feature level has begun to rise, and goes on by itself when all members run "
                  "this version. Do not roll back. " +
                      (rise.hindrance.empty() ? "Ask again for the result." : rise.hindrance));
+}
+
+Outcome<LevelRaised> raise_feature_level(const Call& call) {
+  return rise_to(call, membership::kNewestLevel);
 }
 
 // Returns why the cluster cannot be spread, which is checked before the level rises for good.
@@ -264,7 +268,7 @@ Outcome<CopiesSet> set_copies(const Call& call) {
     if (const std::string obstacle = obstacle_to_spread(*page); !obstacle.empty()) {
       return problem(kRefused, "Nothing is changed. " + obstacle);
     }
-    if (auto raised = raise_feature_level(call); !raised) {
+    if (auto raised = rise_to(call, level_of(membership::Feature::kSpread)); !raised) {
       raised.error().detail += " The copies stay as they are until this command is repeated.";
       return fail(std::move(raised.error()));
     }

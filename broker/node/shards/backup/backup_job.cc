@@ -162,7 +162,7 @@ Result<void> BackupJob::make(const Order& order) {
   }
   if (is_spread()) {
     return gather(order,
-                  shard_server::begin_backup(header, *files, shard_server::kScaleBackupFirstLine));
+                  shard_server::begin_backup(header, *files, shard_server::kSecondFormatFirstLine));
   }
   const auto before = wait_for_entries(order, order.began);
   if (!before) {

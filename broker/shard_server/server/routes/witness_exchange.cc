@@ -52,7 +52,7 @@ void WitnessExchange::hear(NodeId from, const records::PeerBatch& peer_batch) {
 
 void WitnessExchange::look(Instant now) {
   const ServerIdentity& self = needs_.shards.identity();
-  const bool is_round = now >= next_query_ && self.level >= membership::kScaleLevel;
+  const bool is_round = now >= next_query_ && self.has(membership::Feature::kWitnesses);
   const bool takes_leases_along = is_round && self.is_spread;
   if (now < next_look_ && !takes_leases_along) {
     return;

@@ -1,4 +1,4 @@
-#include "cluster/membership/next_configuration.h"
+#include "cluster/membership/voters/next_configuration.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "cluster/membership/votes.h"
+#include "cluster/membership/voters/votes.h"
 
 #include <algorithm>
 #include <map>
