@@ -1,5 +1,6 @@
 """Turns builds and stages into jobs. A job is one process, with a log and a report."""
 
+import importlib
 import json
 import os
 import pathlib
@@ -105,6 +106,7 @@ def of_stage(plan: Plan, stage: Stage, only_for: set[str] | None) -> list[Job]:
         found += [Job(stage.name, name, stage.lane, shell(command), plan.top)
                   for name, command in stage.checks.items()]
         found += _of_ctest(plan.top, stage) if stage.ctest else []
+        found += importlib.import_module(stage.jobs_from).of_stage(stage.name) if stage.jobs_from else []
     if rooms:
         found = [job for job in found if not _is_untouched(plan.top, job, rooms)]
     for job in found:

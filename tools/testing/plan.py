@@ -44,6 +44,7 @@ class Stage:
     ctest: dict[str, str] = field(default_factory=dict)
     python: list[str] = field(default_factory=list)
     python_again: list[str] = field(default_factory=list)
+    jobs_from: str = ""
 
 
 @dataclass(frozen=True)
@@ -111,7 +112,7 @@ def _stage(name: str, table: dict[str, Any], builds: dict[str, Build]) -> Stage:
     stage = Stage(name, **table)
     if unknown := set(stage.builds) - builds.keys():
         raise PlanError(f"{FILE}: the stage {name} needs `{min(unknown)}`, which is no build")
-    if not (stage.checks or stage.ctest or stage.python or stage.python_again):
+    if not (stage.checks or stage.ctest or stage.python or stage.python_again or stage.jobs_from):
         raise PlanError(f"{FILE}: the stage {name} has no tests")
     return stage
 

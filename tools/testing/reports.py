@@ -3,6 +3,7 @@
 import json
 import pathlib
 import xml.etree.ElementTree as xml
+from collections.abc import Sequence
 from typing import NamedTuple
 
 PASSED, FAILED, SKIPPED = "passed", "failed", "skipped"
@@ -12,6 +13,8 @@ class Outcome(NamedTuple):
     test: str
     result: str
     reason: str = ""
+    # A Python test has one for each failed subtest and clean-up.
+    tracebacks: Sequence[str] = ()
 
 
 def write(file: pathlib.Path, outcomes: list[Outcome]) -> None:

@@ -51,16 +51,17 @@ def outcomes_of(names: list[str], result: Result) -> list[Outcome]:
              else Outcome(name, FAILED, "it did not run") for name in names}
     # A test that is expected to fail holds nothing, so it counts as skipped.
     skipped = result.skipped + [(test, "it is expected to fail") for test, _ in result.expectedFailures]
-    failed = [test for test, _ in result.failures + result.errors] + result.unexpectedSuccesses
+    failed = result.failures + result.errors + [(test, "it passed") for test in result.unexpectedSuccesses]
     for test, reason in skipped:
         name = getattr(test, "test_case", test).id()  # A subtest counts as its test.
         # `setUpClass (module.Class)` and `setUpModule (module)` skip all tests that they hold.
         holder = name.partition(" (")[2].removesuffix(")") + "."
         held = [each for each in names if each.startswith(holder) and each not in result.started]
         found |= {each: Outcome(each, SKIPPED, reason) for each in held or [name]}
-    for test in failed:
+    for test, traceback in failed:
         name = getattr(test, "test_case", test).id()
-        found[name] = Outcome(name, FAILED)
+        earlier = found[name].tracebacks if name in found else ()
+        found[name] = Outcome(name, FAILED, tracebacks=(*earlier, f"{test}\n{traceback}"))
     return list(found.values())
 
 
