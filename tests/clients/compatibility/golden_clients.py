@@ -1,5 +1,6 @@
 """The MQTT clients of a golden store come back, and get what their list says, each message once."""
 
+from golden_identity import token_login
 from golden_steering import KEPT
 from kit import mqtt_packets as mqtt
 from kit.raw_client import RawClient
@@ -11,6 +12,8 @@ LONG_SECONDS = 50 * 365 * 86_400  # What lasts for ever has 136 years from the d
 def credentials(its):
     if "user" not in its:
         return {}
+    if "token" in its:
+        return token_login(its["user"], **its["token"])
     return {"user_name": its["user"], "password": its.get("password", f"{its['user']}-secret").encode()}
 
 
@@ -94,7 +97,7 @@ class ComesBack:
     def _repeat(self, one):
         number = one["packet_id"]
         self._client.send_publish(
-            one["topic"], one["payload"].encode(), qos=2, dup=True, number=number
+            one["topic"], expected(one, None)["payload"], qos=2, retain=one.get("retain", False), dup=True, number=number
         )
         for answer, next_step in ((mqtt.PUBREC, mqtt.PUBREL), (mqtt.PUBCOMP, None)):
             packet = self._client.expect(answer)

@@ -7,6 +7,7 @@ import unittest
 from typing import Any
 
 import golden_store
+from golden_backlogs import Table, ask, check_connectors, check_dead_letters, check_retry
 from golden_clients import LAST, LONG_SECONDS, come_back, credentials
 from golden_nodes import GoldenNodes
 from golden_steering import ACK
@@ -19,13 +20,14 @@ from kit.scram import Scram
 GOLDEN = TOP / "tests" / "data" / "golden"
 NO_SUBSCRIBERS = 0x10
 
-Table = dict[str, Any]
-
 
 def read_list(path: pathlib.Path) -> Table:
     listed = tomllib.loads(path.read_text(encoding="utf-8"))
     if "clients_of" in listed:
-        listed["client"] = read_list(GOLDEN / listed["clients_of"])["client"] | listed["client"]
+        earlier = read_list(GOLDEN / listed["clients_of"])
+        listed["client"] = earlier["client"] | listed["client"]
+        for kind in ("login", "queue"):
+            listed[kind] = earlier.get(kind, []) + listed.get(kind, [])
     return listed
 
 
@@ -43,10 +45,14 @@ def without(table: Table, *keys: str) -> Table:
 
 
 def after_a_visit(listed: Table) -> Table:
-    """Returns the list of a store whose clients have come back: they are subscribed, and nothing waits."""
-    clients = {name: {key: its[key] for key in ("version", "user", "hears", "identifier") if key in its}
+    """Returns the list of a store whose clients have come back: they are subscribed, and only dead letters wait."""
+    clients = {name: {key: its[key] for key in ("version", "user", "token", "hears", "identifier") if key in its}
                for name, its in listed["client"].items() if not its.get("new")}
-    return listed | {"client": clients, "queue": [without(one, "gets", "held") for one in listed.get("queue", ())]}
+    return without(listed, "grant") | {
+        "client": clients,
+        "queue": [without(one, "gets", "held") for one in listed.get("queue", ())],
+        "connector": {name: {"hears": its["hears"]} for name, its in listed.get("connector", {}).items()},
+    }
 
 
 class GoldenTest(unittest.TestCase):
@@ -73,19 +79,36 @@ class GoldenTest(unittest.TestCase):
 
     def check(self, nodes: GoldenNodes, listed: Table) -> None:
         """Takes what waits for the clients, which is gone afterwards."""
+        for client_id, its in listed.get("grant", {}).items():
+            self.check_grant(nodes, client_id, its)
         come_back(self, nodes.ports, listed["client"])
         for kind, items in listed.get("stored", {}).items():
             self.check_stored(nodes, kind, items)
         for number, one in enumerate(listed.get("login", ())):
             self.check_login(nodes.ports[number % len(nodes.ports)], {"client_id": f"visitor-{number}"} | one)
         self.check_queues(nodes, listed.get("queue", ()))
+        if "dead" in listed:
+            check_dead_letters(self, nodes, listed["dead"]["letters"])
+        if listed.get("connector"):
+            check_connectors(self, nodes, listed["connector"])
 
     def check_with_a_restart(self, nodes: GoldenNodes, listed: Table) -> None:
         self.check(nodes, listed)
         nodes.stop()
         nodes.start()
         self.check(nodes, after_a_visit(listed))
+        if "dead" in listed:
+            check_retry(self, nodes, listed["dead"])
         nodes.stop()
+
+    def check_grant(self, nodes: GoldenNodes, client_id: str, its: Table) -> None:
+        """The client is still away, so its stored grant decides which of the offered topics enter its queue."""
+        with RawClient(nodes.ports[0]) as publisher:
+            publisher.connect("publisher")
+            for topic in its["offered"]:
+                publisher.publish(topic, b"offered", qos=2)
+        shown = ask(nodes, "clients", "show", client_id)["login"]
+        self.assertEqual({key: shown[key] for key in its["login"]}, its["login"])
 
     def check_stored(self, nodes: GoldenNodes, kind: str, wanted: list[Table]) -> None:
         shown = [item | {"ends": (item.get("expires_in_seconds") or 0) > LONG_SECONDS}

@@ -1,10 +1,10 @@
 """Makes golden stores: what a version of the broker leaves on disk, for all later ones to open.
 
-  golden_store.py tests/data/golden/0123abc-alone.tar.xz
-  golden_store.py tests/data/golden/0123abc-cluster.tar.xz             # three nodes
-  golden_store.py tests/data/golden/0123abc-replaced-cluster.tar.xz    # a node was replaced before
-  golden_store.py tests/data/golden/0123abc-backup.tar.xz              # a backup of three nodes
-  own_network.py ./dev python golden_store.py tests/data/golden/0123abc-five.tar.xz
+  own_network.py ./dev python golden_store.py tests/data/golden/0123abc-KIND.tar.xz
+
+  alone, cluster, five, six    so many nodes; a cluster has three, and six are spread
+  replaced-cluster             a node was replaced before
+  backup, six-backup           a backup of three or six running nodes
 
 GODWIT_BIN names the program, and the name of the archive says what is made. The clients are in the middle
 of everything when the broker is killed, on all nodes at once. What each of them must get when it comes
@@ -14,20 +14,26 @@ made anew: a later version gets stores of its own, and a new list if its clients
 
 import io
 import pathlib
+import shutil
 import sys
 import tarfile
 import tempfile
 import time
 from collections.abc import Callable
 
-from golden_nodes import GoldenNodes
+import own_network
+from golden_connectors import CONNECTORS, HELD_ID, store_backlogs, store_dead_letters
+from golden_identity import AUTHENTICATOR, SECRET, SECRET_FILE, sensor_with_a_will, store_identities
+from golden_nodes import TEMPLATE, GoldenNodes
+from golden_outboxes import send_parcels, slow_disks, store_receivers, unfinished_in
 from golden_steering import ACK, FOR_EVER, KEPT, store_access, store_more_access, store_queues, store_sessions
 from kit import mqtt_packets as mqtt
 from kit.broker import run
 from kit.members import GROUPS, lose_disk, votes_of
 from kit.raw_client import RawClient
+from kit.spread import wait_until_settled
 
-NODE_COUNTS = {"alone": 1, "cluster": 3, "replaced-cluster": 3, "five": 5, "backup": 3}
+NODE_COUNTS = {"alone": 1, "cluster": 3, "replaced-cluster": 3, "five": 5, "six": 6, "backup": 3, "six-backup": 6}
 BACKUP = "godwit.backup"
 # The nodes of a backup have these files, and so the backup has them too.
 ACCESS_FILES = {
@@ -36,7 +42,7 @@ ACCESS_FILES = {
     "rules": "allow everyone any #\n",
 }
 
-STATE_IS_WRITTEN_SECONDS = 1.5  # Longer than a shard waits to write its state.
+STATE_IS_WRITTEN_SECONDS = 5.5  # Longer than a shard waits to write its state.
 WILL_SECONDS = 10  # Longer than the rest of `fill`, so that the will is due after the kill.
 PROPERTIES = {"content_type": "text/plain", "user_property": ("from", "a shop")}
 LONG = 40_000  # A subscriber reads two retained messages of this size at once.
@@ -117,8 +123,8 @@ def pack(folder: pathlib.Path, archive: pathlib.Path) -> None:
     """Archives a folder without owner data, logs, and the files that are made anew at a start."""
     with tarfile.open(archive, "w:xz", format=tarfile.USTAR_FORMAT) as tar:
         for path in sorted(folder.rglob("*")):
-            is_log_of_node = path.parent == folder and path.suffix == ".log"
-            if is_log_of_node or path.is_socket() or path.name.startswith(("LOG", "LOCK")):
+            is_of_this_run = path.parent == folder and (path.suffix == ".log" or path.name == "godwit.toml")
+            if is_of_this_run or path.is_socket() or path.name.startswith(("LOG", "LOCK")):
                 continue
             entry = tarfile.TarInfo(str(path.relative_to(folder)))
             if path.is_dir():
@@ -143,7 +149,11 @@ def access_settings(folder: pathlib.Path) -> dict[str, pathlib.Path]:
 def prepare(kind: str, nodes: GoldenNodes) -> None:
     """Starts the nodes, and gives them a past. The restart moves rows into the tables of RocksDB."""
     nodes.start()
+    if len(nodes.nodes) == 6:
+        wait_until_settled(nodes.nodes)
     store_access(nodes)
+    store_identities(nodes)
+    store_receivers(nodes)
     nodes.stop()
     nodes.start()
     if kind == "replaced-cluster":
@@ -155,7 +165,7 @@ def prepare(kind: str, nodes: GoldenNodes) -> None:
 
 
 def leave_unfinished(nodes: GoldenNodes, pause: Callable[[], None] = lambda: None) -> Clients:
-    """Stores all that follows `store_access`. Some of the returned clients are still connected."""
+    """Stores the rest of 2cb411c.toml after `store_access`. Some of the returned clients are still connected."""
     store_sessions(nodes)
     store_queues(nodes)
     clients = Clients(nodes.ports)
@@ -164,37 +174,74 @@ def leave_unfinished(nodes: GoldenNodes, pause: Callable[[], None] = lambda: Non
     return clients
 
 
-def back_up(nodes: GoldenNodes, folder: pathlib.Path) -> None:
-    done = run("backup", str(folder / BACKUP), "--directory", str(nodes.nodes[-1].folder))
+def back_up(file: pathlib.Path, *flags: str | pathlib.Path) -> None:
+    done = run("backup", str(file), *map(str, flags))
     if done.returncode != 0:
         raise AssertionError(done.stderr)
-    (nodes.folder / ACK).rename(folder / ACK)
+
+
+def back_up_stopped(folder: pathlib.Path) -> None:
+    """Makes one backup of all stores in the folder, beside them."""
+    first, *others = sorted(folder.glob("node-?"))
+    back_up(folder / BACKUP, "--stopped", "--accept-loss", "--directory", first, *(f"--with={one}" for one in others))
+
+
+def copy_files_beside(source: pathlib.Path, folder: pathlib.Path) -> None:
+    """Copies what neither a store nor a backup has: the configuration, and what clients keep in mind."""
+    for name in (ACK, HELD_ID, SECRET_FILE, TEMPLATE):
+        if (source / name).exists():
+            shutil.copy(source / name, folder)
+
+
+def work_until_killed(nodes: GoldenNodes, backup: pathlib.Path | None) -> None:
+    store_backlogs(nodes)
+    store_dead_letters(nodes)
+    # Changes after the pause may be only in the log; earlier changes are in the state as well.
+    clients = leave_unfinished(nodes, lambda: time.sleep(STATE_IS_WRITTEN_SECONDS))
+    clients.all.append(sensor_with_a_will(nodes.ports[-1], "valve", 0))
+    sensor_with_a_will(nodes.ports[0], "fan", WILL_SECONDS).cut()
+    sender = clients.kept("courier")
+    with slow_disks(nodes) as stop_disks:
+        send_parcels(sender)
+        stop_disks()
+        if backup:
+            back_up(backup, "--directory", nodes.nodes[-1].folder)
+    for client in clients.all:
+        client.socket.close()
 
 
 def make(kind: str, archive: pathlib.Path, work: pathlib.Path) -> None:
+    is_backup = kind.endswith("backup")
+    stores, copy = work / "nodes", work / "copy"
+    stores.mkdir()
+    copy.mkdir()
     for name, text in ACCESS_FILES.items():
         (work / name).write_text(text, encoding="ascii")
-    nodes = GoldenNodes(work / "nodes", NODE_COUNTS[kind], access_settings(work) if kind == "backup" else {})
-    kept = work / "backup" if kind == "backup" else nodes.folder
+    (stores / TEMPLATE).write_text(AUTHENTICATOR + CONNECTORS, encoding="ascii")
+    (stores / SECRET_FILE).write_text(SECRET, encoding="ascii")
+    nodes = GoldenNodes(stores, NODE_COUNTS[kind], access_settings(work) if is_backup else {})
     try:
         prepare(kind, nodes)
-        # Changes after the pause are only in the log; earlier changes are in the state as well.
-        clients = leave_unfinished(nodes, lambda: time.sleep(STATE_IS_WRITTEN_SECONDS))
-        if kind == "backup":
-            kept.mkdir()
-            back_up(nodes, kept)
+        work_until_killed(nodes, copy / BACKUP if is_backup else None)
     finally:
         nodes.kill()
-    for client in clients.all:
-        client.socket.close()
-    pack(kept, archive)
+    if is_backup:
+        copy_files_beside(stores, copy)
+    else:
+        shutil.copytree(stores, copy, ignore=shutil.ignore_patterns("control"), dirs_exist_ok=True)
+        back_up_stopped(copy)
+    found = unfinished_in(copy / BACKUP)
+    print(found)
+    if not all(found.values()):
+        sys.exit("Some of the work has finished too early. Try again.")
+    pack(copy if is_backup else stores, archive)
 
 
 def main() -> None:
     archive = pathlib.Path(sys.argv[1] if len(sys.argv) == 2 else "")
     kind = archive.name.removesuffix(".tar.xz").partition("-")[2]
-    if kind not in NODE_COUNTS or archive.exists():
-        sys.exit(f"{__doc__}\nName such an archive that does not exist.")
+    if kind not in NODE_COUNTS or archive.exists() or not own_network.is_entered():
+        sys.exit(f"{__doc__}\nName such an archive that does not exist, and run this through own_network.py.")
     with tempfile.TemporaryDirectory(prefix="godwit-golden-") as work:
         make(kind, archive, pathlib.Path(work))
     print(f"{archive}: {archive.stat().st_size} bytes")

@@ -4,15 +4,15 @@ import shutil
 import unittest
 
 from golden_lists import LISTS, GoldenTest, without
-from golden_steering import ACK
-from golden_store import ACCESS_FILES, BACKUP, access_settings
+from golden_store import ACCESS_FILES, BACKUP, access_settings, back_up_stopped, copy_files_beside
 from kit.broker import run
 from kit.members import SHARDS
 
 
 def restored(listed):
-    """A restore releases the packet ids of publishers, so none of them repeats a publish."""
-    return listed | {"client": {name: without(its, "repeats") for name, its in listed["client"].items()}}
+    """A restore releases the packet ids of publishers, so none of them repeats a publish. Connectors give new ids."""
+    return listed | {"client": {name: without(its, "repeats") for name, its in listed["client"].items()},
+                     "connector": {name: without(its, "held") for name, its in listed.get("connector", {}).items()}}
 
 
 class GoldenBackup(GoldenTest):
@@ -26,7 +26,7 @@ class GoldenBackup(GoldenTest):
         self.succeed("restore", source / BACKUP, "--directory", folder / "node-1", "--access-files", folder, *flags)
         lines = (folder / "node-1" / "FORMAT").read_text().splitlines()
         (folder / "cluster-id").write_text(next(line.split()[1] for line in lines if line.startswith("cluster ")))
-        shutil.copy(source / ACK, folder)
+        copy_files_beside(source, folder)
         return folder
 
     def check_backups(self, count, shards=SHARDS):
@@ -60,6 +60,13 @@ class GoldenBackup(GoldenTest):
             with self.subTest(name):
                 source = self.unpacked(name)
                 self.succeed("backup", source / BACKUP, "--stopped", "--accept-loss", "--directory", source / "node-5")
+                self.check_with_a_restart(self.start(self.restore(source), 1), restored(LISTS[name]))
+
+    def test_the_stores_of_six_nodes_make_one_backup(self):
+        for name in self.names_of("six"):
+            with self.subTest(name):
+                source = self.unpacked(name)
+                back_up_stopped(source)
                 self.check_with_a_restart(self.start(self.restore(source), 1), restored(LISTS[name]))
 
 

@@ -1,8 +1,8 @@
 """Stores of earlier versions (tests/data/golden) open, and none of their content is missing.
 
 Every client in the list beside a store reconnects and gets its listed messages, each exactly once.
-Then the broker restarts, and none of these messages comes again. The stores of five nodes are in
-test_golden_five.py, and the backups in test_golden_backup.py.
+Then the broker restarts, and none of these messages comes again. The stores of more nodes are in
+test_golden_five.py and test_golden_six.py, and the backups in test_golden_backup.py.
 """
 
 import unittest
