@@ -2,22 +2,29 @@
 """Checks the lists of what scripts may rely on: tests/data/interface, one item a line, sorted.
 
 The lists may grow. docs/compatibility.md promises that no item is removed. This tool reads the log
-events, the chart's values and the HTTP door's routes from the source;
+events, the chart's values, the HTTP door's routes and the names in other protocols from the source;
 tests/clients/compatibility/program_interface.py asks the program for everything else.
 
   tools/interface.py --add     adds what is new in the source to the lists
+
+released/COMMIT.tar.xz has the lists of a release, and never changes. They are archived because a tree may
+lack its history, and because a kind of list may be younger than the release that it describes.
 """
 
 import argparse
 import json
 import pathlib
+import re
 import sys
+import tarfile
+import tomllib
 from collections.abc import Iterator
 from typing import Any
 
 import yaml  # type: ignore[import]
 
 import chart_values
+import check_layers
 import log_calls
 
 TOP = pathlib.Path(__file__).resolve().parent.parent
@@ -28,7 +35,8 @@ ADD_EVENTS = "tools/interface.py --add"
 PROMISE = (
     "These were promised to whoever wrote something against them, and are gone or different.\n"
     "docs/compatibility.md tells how to replace them. Only if all that worked before still does,\n"
-    "as with a wider range or one more choice, change the list by hand:"
+    "as with a wider range or one more choice, change the list by hand. If a release had the line,\n"
+    "also say in released/widened.toml which line replaces it:"
 )
 
 
@@ -65,6 +73,26 @@ class Difference:
         return ""
 
 
+# --- the lists of the releases -------------------------------------------------------------------
+
+
+def released_lines(archive: pathlib.Path) -> Iterator[tuple[str, str]]:
+    """Yields the kind of list and each of its lines."""
+    with tarfile.open(archive) as tar:
+        for member in tar:
+            if file := tar.extractfile(member):
+                yield from ((member.name.removesuffix(".txt"), line) for line in file.read().decode().splitlines())
+
+
+def broken_promises(lists: pathlib.Path = LISTS) -> list[str]:
+    """Returns the lines of releases that the lists have lost, unless they have a wider one in its place."""
+    listed = {file.stem: set(file.read_text(encoding="utf-8").splitlines()) for file in lists.glob("*.txt")}
+    widened = tomllib.loads((lists / "released" / "widened.toml").read_text(encoding="utf-8"))
+    return [f"{archive.name}, {kind}.txt: {line}"
+            for archive in sorted(lists.glob("released/*.tar.xz")) for kind, line in released_lines(archive)
+            if widened.get(kind, {}).get(line, line) not in listed.get(kind, ())]
+
+
 # --- the events of the log -----------------------------------------------------------------------
 
 
@@ -79,6 +107,34 @@ def events_of(code: str) -> Iterator[str]:
 def log_events() -> set[str]:
     """Returns the log events of all rooms."""
     return {item for _, code in log_calls.sources() for item in events_of(code)}
+
+
+# --- names in other protocols --------------------------------------------------------------------
+
+# Each row has the form of a line, the folder below broker/ to search, and the pattern that fills the form.
+PROTOCOL_NAMES = (
+    ("amqp: refusal {} is {}", "gateway/amqp", r'\{"(\w+)",\s+"(amqp:[\w:-]+)"'),
+    ("amqp: property {}", "gateway/amqp", r'"((?:amqp|x-opt|godwit-rejected)-[a-z-]+)"'),
+    ("coap: Content-Format {} is {}", "gateway/coap", r'\{(\d+),\s+"(\w+/[^"]+)"\}'),
+    ("coap: parameter {}", "gateway/coap", r'\b(?:name|text) [!=]= "([\w=]+)"'),
+    ("coap: path {}", "gateway/coap", r'Path = "(/[^"]+)"'),
+    ("coap: refusal {} is {}.{}", "gateway/coap", r'\{"(\w+)",\s+([45])(\d\d),'),
+    ("connector: header {}", "connector", r'"([Gg]odwit-[A-Za-z-]+)[":]'),
+    ("dead letter: property {}", "mqtt", r'"(godwit-dead-[a-z-]+)"'),
+    ("http: header {} of a request", "http", r'"(Idempotency-Key)"'),
+    ("http: header {} of an answer", "gateway/http", r'(?:"|\\n)([A-Z]\w+(?:-\w+)+|Allow|Vary): '),
+    ("login: field {} of an answer", "login", r'(?:\bfield\(|fields\.value\(|accept_with\(fields, )"(\w+)"'),
+    ("login: placeholder {}", "login", r'"\$\{(\w+)[.}]"'),
+)
+
+
+def protocol_names(broker: pathlib.Path = TOP / "broker") -> set[str]:
+    """Returns what the clients of gateways, the targets of connectors and login services rely on."""
+    code = {folder: "".join(check_layers.without_comments(path.read_text(encoding="utf-8"), keep_literals=True)
+                            for path in (broker / folder).rglob("*") if path.suffix in (".cc", ".h"))
+            for folder in {folder for _, folder, _ in PROTOCOL_NAMES}}
+    return {form.format(*match.groups())
+            for form, folder, pattern in PROTOCOL_NAMES for match in re.finditer(pattern, code[folder])}
 
 
 # --- the chart and the HTTP door -----------------------------------------------------------------
@@ -123,7 +179,8 @@ def routes_of_door(text: str) -> set[str]:
 def described() -> dict[str, set[str]]:
     """Returns the current content of the lists that come from a description in the source."""
     return {"chart_values": values_of_chart(CHART_VALUES.read_text(encoding="utf-8")),
-            "http_door": routes_of_door(DOOR_DOCUMENT.read_text(encoding="utf-8"))}
+            "http_door": routes_of_door(DOOR_DOCUMENT.read_text(encoding="utf-8")),
+            "protocols": protocol_names()}
 
 
 def main() -> int:

@@ -1,14 +1,16 @@
-"""The log events match tests/data/interface, and a report of a difference says what to do.
+"""The log events match tests/data/interface, the lists keep what was released, and a report says what to do.
 
 tests/clients/compatibility/test_interface.py asks the program for everything else that scripts rely on.
 """
 
 import pathlib
+import tarfile
 import tempfile
 import unittest
 
 import interface
 from interface import ADD_EVENTS, LISTS, LOG_EVENTS, Difference
+from kit.released import FIRST_RELEASE, VERSIONS
 
 
 class LogEvents(unittest.TestCase):
@@ -31,6 +33,17 @@ class LogEvents(unittest.TestCase):
     def test_have_literal_names(self):
         with self.assertRaisesRegex(ValueError, "no literal"):
             list(interface.events_of('log.warn(is_late ? "late" : "early");'))
+
+
+class Releases(unittest.TestCase):
+    def test_have_their_lists_archived(self):
+        """The first release had no lists."""
+        self.assertEqual({path.name for path in LISTS.glob("released/*.tar.xz")},
+                         {f"{commit}.tar.xz" for commit in VERSIONS if commit != FIRST_RELEASE})
+
+    def test_have_no_line_that_the_lists_lack(self):
+        if broken := interface.broken_promises():
+            self.fail("\n".join([interface.PROMISE, *broken]))
 
 
 class Lists(unittest.TestCase):
@@ -61,6 +74,21 @@ class Lists(unittest.TestCase):
                 self.assertIn(f"  - {gone}", changed.text("add"))
                 self.assertIn(f"  - {gone}", changed.add())
                 self.assertEqual(self.file.read_text(encoding="utf-8"), "a: default 1\nb\n")
+
+    def test_lose_a_released_line_only_to_a_wider_one(self):
+        released = self.folder / "released"
+        released.mkdir()
+        with tarfile.open(released / "abc.tar.xz", "w:xz") as tar:
+            tar.add(self.file, self.file.name)
+        lost = ["abc.tar.xz, things.txt: b"]
+        for now, widened, broken in (("b\nc", "", []), ("", "", lost), ("b or c", "", lost),
+                                     ("b or c", 'things.b = "b or c"', []), ("", 'things.b = "b or c"', lost)):
+            with self.subTest(now=now, widened=widened):
+                self.file.write_text(f"a: default 1\n{now}\n", encoding="utf-8")
+                (released / "widened.toml").write_text(widened, encoding="utf-8")
+                self.assertEqual(interface.broken_promises(self.folder), broken)
+        self.file.unlink()
+        self.assertEqual(len(interface.broken_promises(self.folder)), 2)
 
     def test_are_sorted(self):
         self.file.write_text("b\na: default 1\n", encoding="utf-8")

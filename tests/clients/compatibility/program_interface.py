@@ -11,7 +11,7 @@ import re
 import sys
 import urllib.request
 
-from interface import Difference
+from interface import Difference, choices
 from kit import mqtt_packets as mqtt
 from kit.broker import DEADLINE_SECONDS, run, wait_until
 from kit.broker_cluster import BrokerCluster
@@ -175,15 +175,18 @@ def get(port, path):
 
 
 def api(port):
-    """Returns (each route of the API with each argument, the fields of its answers)."""
+    """Returns (each route of the API with its role, its arguments and their choices, the fields of its answers)."""
     with get(port, "/api/v1/openapi.json") as answer:
         document = json.load(answer)
     routes = set()
     for path, operations in document["paths"].items():
         for method, operation in operations.items():
             body = operation.get("requestBody", {}).get("content", {}).get("application/json", {}).get("schema", {})
-            arguments = [one["name"] for one in operation.get("parameters", ())] + list(body.get("properties", ()))
-            routes |= {f"{method.upper()} /api/v1{path}{end}" for end in ("", *(f": {one}" for one in arguments))}
+            arguments = {one["name"]: one["schema"] for one in operation.get("parameters", ())} | body.get("properties", {})
+            route = f"{method.upper()} /api/v1{path}"
+            routes |= {route, f"{route} needs the role {operation['x-role']}"}
+            for name, schema in arguments.items():
+                routes |= {f"{route}: {name}", *choices(f"{route}: {name}", schema)}
     return routes, {f"/api/v1: {name}.{field}" for name, schema in document["components"]["schemas"].items()
                     for field in schema["properties"]}
 

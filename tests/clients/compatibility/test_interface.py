@@ -21,7 +21,7 @@ class Interface(unittest.TestCase):
     def test_is_what_was_promised(self):
         self.hold(program_interface.ask(), ADD)
 
-    def test_of_the_chart_and_the_http_door_is_what_was_promised(self):
+    def test_of_the_chart_and_the_protocols_is_what_was_promised(self):
         self.hold(interface.described(), interface.ADD_EVENTS)
 
 
