@@ -122,6 +122,7 @@ PROTOCOL_NAMES = (
     ("connector: header {}", "connector", r'"([Gg]odwit-[A-Za-z-]+)[":]'),
     ("dead letter: property {}", "mqtt", r'"(godwit-dead-[a-z-]+)"'),
     ("http: header {} of a request", "http", r'"(Idempotency-Key)"'),
+    ("http: header {} of an answer", "http", r'"(Godwit-[A-Za-z-]+)"'),
     ("http: header {} of an answer", "gateway/http", r'(?:"|\\n)([A-Z]\w+(?:-\w+)+|Allow|Vary): '),
     ("login: field {} of an answer", "login", r'(?:\bfield\(|fields\.value\(|accept_with\(fields, )"(\w+)"'),
     ("login: placeholder {}", "login", r'"\$\{(\w+)[.}]"'),

@@ -10,7 +10,6 @@
 #include "base/encoding/percent.h"
 #include "base/encoding/split.h"
 #include "broker/gateway/http/limits.h"
-#include "broker/http/conditions.h"
 #include "broker/http/parts.h"
 #include "broker/mqtt/codec/properties.h"
 #include "broker/mqtt/text/topic.h"
@@ -196,20 +195,6 @@ Result<Call, Problem> parse_call(const http::Request& request, const mqtt::Codec
   if (std::string flaw = CallReader(call, limits).read(request); !flaw.empty()) {
     return fail(Problem{Problem::kBadRequest, std::move(flaw)});
   }
-  const std::string_view key = request.field(http::kIdempotencyKey);
-  // A read, and a fetch with its acknowledgement, can be repeated as they are.
-  if (key.empty() || method == "GET" || call.kind == Call::kFetch) {
-    return call;
-  }
-  // A held QoS 2 id is confirmed before its message is in its place, which a retained one must be.
-  if (!call.publishes() || call.retain || call.qos == mqtt::Qos::kAtMostOnce) {
-    return fail(Problem{Problem::kNotOffered,
-                        "Idempotency-Key is offered only for a POST of a message at QoS 1 or 2 "
-                        "that is not retained."});
-  }
-  call.idempotency_key = key;
-  call.authorization = request.field("Authorization");
-  call.qos = mqtt::Qos::kExactlyOnce;
   return call;
 }
 

@@ -41,7 +41,7 @@ struct Call {
   std::uint32_t wait_seconds = 0;
   std::uint32_t session_expiry_seconds = 7 * 24 * 3'600;
   std::string ack;
-  // Only a publish has a key. It logs in twice (clients/choice.cc), so its credentials are kept.
+  // A publish whose key is honoured logs in twice (clients/choice.h), so its credentials are kept.
   std::string idempotency_key;
   std::string authorization;
 

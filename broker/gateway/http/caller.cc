@@ -39,7 +39,8 @@ Result<std::string, Problem> check_origin(const http::Request& request, const Or
   if (origin != nullptr && std::ranges::any_of(origins.named, is_named)) {
     return "Access-Control-Allow-Origin: " + *origin +
            "\r\nAccess-Control-Allow-Credentials: true\r\nVary: Origin\r\n"
-           "Access-Control-Expose-Headers: Allow, Retry-After, WWW-Authenticate\r\n";
+           "Access-Control-Expose-Headers: Allow, Godwit-Ignored, Godwit-Key-Seconds, Retry-After, "
+           "WWW-Authenticate\r\n";
   }
   // An image or a script of a foreign page names no origin, but could take a group's messages.
   const bool is_embedded = origin == nullptr &&
@@ -48,13 +49,14 @@ Result<std::string, Problem> check_origin(const http::Request& request, const Or
   if (is_embedded || !http::is_same_origin(request)) {
     return fail(Problem{Problem::kForeignOrigin});
   }
-  // No browser leaves Host out.
+  // No browser leaves Host out, or Origin in a change. So a script may use any name for that.
+  const bool may_be_page = origin != nullptr || request.method == "GET" || request.method == "HEAD";
   const std::string_view host = request.field("Host");
   const auto has_host = [&](const std::string& one) {
     return http::names_equal(http::host_of_origin(one), host);
   };
-  if (origins.is_for_this_machine && !host.empty() && !http::is_from_this_machine(request) &&
-      std::ranges::none_of(origins.named, has_host)) {
+  if (origins.is_for_this_machine && may_be_page && !host.empty() &&
+      !http::is_from_this_machine(request) && std::ranges::none_of(origins.named, has_host)) {
     return fail(Problem{Problem::kForeignOrigin,
                         "Development mode serves only localhost and loopback addresses. For "
                         "another name, add its origin to the option `origins` of this listener."});

@@ -80,6 +80,15 @@ void Door::route(Connection& caller, const http::Head& head) {
         call->kind == Call::kListen && request.method == "GET" &&
         http::weight_of("text/event-stream", request.field("Accept")) > 0;
     caller.request().call = std::move(*call);
+    const std::uint32_t key_seconds = take_key(caller, request, context_.port.settings());
+    if (key_seconds > 0) {
+      fields += fmt::format("Godwit-Key-Seconds: {}\r\n", key_seconds);
+    }
+    // A fetch with its acknowledgement can be repeated as it is.
+    const bool honours_key = key_seconds > 0 || caller.request().call.kind == Call::kFetch;
+    if (const std::string ignored = http::ignored_fields(request, honours_key); !ignored.empty()) {
+      fields += fmt::format("{}: {}\r\n", http::kIgnoredField, ignored);
+    }
     return serve(caller, request);
   }
   if (call.error().kind != Problem::kWrongMethod) {

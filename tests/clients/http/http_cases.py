@@ -194,9 +194,8 @@ class HttpCases(WithClients, BrokerTest):
     # --- fields that change the meaning ---
 
     def test_a_field_that_cannot_be_honoured_is_refused_and_nothing_happens(self):
-        refused = (("If-Match", '"x"', 412), ("If-Match", "*", 501), ("If-None-Match", "*", 501),
-                   ("If-Unmodified-Since", "Sun, 06 Nov 1994 08:49:37 GMT", 501), ("Content-Range", "bytes 0-0/2", 400),
-                   ("Content-Encoding", "gzip", 415), ("X-HTTP-Method-Override", "DELETE", 400))
+        refused = (("If-Match", '"x"', 412), ("If-None-Match", "*", 501), ("Content-Range", "bytes 0-0/2", 400),
+                   ("X-HTTP-Method-Override", "DELETE", 400))
 
         def check(server):
             topic, client = self.listener()
@@ -214,20 +213,28 @@ class HttpCases(WithClients, BrokerTest):
         self.admin.request("DELETE", "/api/v1/retained", None, {"If-Match": '"x"'}, filter="lock").expect(412)
         self.assertEqual(self.door.request("GET", "/v1/topics/lock").body, b"mine")
 
-    def test_a_repeated_idempotency_key_publishes_once_or_is_refused(self):
+    def test_a_repeated_idempotency_key_publishes_once(self):
         topic, client = self.listener(qos=2)
         key = {"Idempotency-Key": f'"{topic}"'}
         for _ in range(4):
-            self.publish(self.door, topic, "once", key).expect(200)
+            fields = self.publish(self.door, topic, "once", key).expect(200).fields
+            self.assertEqual((fields["Godwit-Key-Seconds"], fields["Godwit-Ignored"]), ("600", None))
         self.assertEqual(client.receive_message().payload, b"once")
         self.publish(self.door, topic, "once", {"Idempotency-Key": "another"}).expect(200)
         self.assertEqual(client.receive_message().payload, b"once")
         self.publish(self.door, topic, "another message", key).expect(200)
         self.assertEqual(client.receive_message().payload, b"another message")
-        self.publish(self.door, topic, "retained", key, retain=1).expect(501)
-        self.publish(self.door, topic, "at most once", key, qos=0).expect(501)
-        self.publish(self.admin, topic, "administered", key).expect(501)
         self.expect_only(topic, client, qos=2)
+
+    def test_the_answer_names_the_fields_that_are_ignored(self):
+        def check(server):
+            topic, client = self.listener()
+            sent = {"Content-Encoding": "utf-8", "Idempotency-Key": "k", "If-Match": "*"}
+            fields = self.publish(server, topic, "x", sent, retain=1).expect(200).fields
+            self.assertEqual((fields["Godwit-Key-Seconds"], fields["Godwit-Ignored"]), (None, ", ".join(sent)))
+            self.expect_only(topic, client, "x")
+
+        self.for_both(check)
 
     # --- spellings ---
 
@@ -288,7 +295,7 @@ class HttpCases(WithClients, BrokerTest):
 
     def test_an_allowed_page_can_read_every_refusal(self):
         page = {"Origin": ALLOWED}
-        for status, payload, fields in ((413, "x" * 5_000_000, {}), (415, "x", {"Content-Encoding": "br"}),
+        for status, payload, fields in ((413, "x" * 5_000_000, {}), (412, "x", {"If-Match": '"x"'}),
                                         (401, "x", {"Authorization": "Bearer wrong"})):
             answer = self.publish(self.door, "t", payload, page | fields).expect(status)
             self.assertEqual(answer.fields["Access-Control-Allow-Origin"], ALLOWED)

@@ -266,10 +266,10 @@ TEST_F(HttpDoor, keys_are_bounded_by_the_budget_and_by_time) {
   EXPECT_TRUE(peer.sees("200 OK"));
 }
 
-TEST(HttpDoorAlone, refuses_a_key_that_it_could_not_keep_for_its_time) {
+TEST(HttpDoorAlone, says_that_it_keeps_a_key_only_as_long_as_a_session) {
   BrokerLoop loop({.limits = {.session_expiry_seconds_max = 599}});
   EXPECT_TRUE(HttpPeer(loop, door_head("POST /v1/topics/t", "Idempotency-Key: k\r\n"))
-                  .sees("501 Not Implemented"));
+                  .sees("Godwit-Key-Seconds: 599\r\n"));
 }
 
 TEST(HttpDoorAlone, may_be_destroyed_while_a_queue_has_its_client) {

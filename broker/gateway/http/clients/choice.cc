@@ -11,6 +11,7 @@
 #include "broker/gateway/http/clients/publisher.h"
 #include "broker/gateway/http/clients/queue_reader.h"
 #include "broker/gateway/http/clients/value_reader.h"
+#include "broker/http/conditions.h"
 
 namespace godwit::door {
 
@@ -131,6 +132,30 @@ Result<Responder*, Problem> new_client(const Call& call, const gateway::Caller& 
 }
 
 }  // namespace
+
+std::uint32_t take_key(Connection& connection, const http::Request& request,
+                       const front::FrontSettings& settings) {
+  Call& call = connection.request().call;
+  const std::string_view key = request.field(http::kIdempotencyKey);
+  const auto seconds =
+      std::min<std::uint32_t>(Limits::kKeyTime.count(), settings.limits.session_expiry_seconds_max);
+  // A held QoS 2 id is confirmed before its message is in its place, which a retained one must be.
+  if (key.empty() || !call.publishes() || call.retain || call.qos == mqtt::Qos::kAtMostOnce ||
+      settings.offers.maximum_qos != mqtt::Qos::kExactlyOnce || seconds == 0) {
+    return 0;
+  }
+  // The name has the same length for every key and body.
+  const std::string_view authorization = request.field("Authorization");
+  client::ClientSettings login = login_of(authorization).value_or(client::ClientSettings());
+  name_session(login, caller_of(connection, authorization), name_of_key(connection.request()));
+  if (login.client_id.size() > settings.limits.client_id_bytes_max) {
+    return 0;
+  }
+  call.idempotency_key = key;
+  call.authorization = authorization;
+  call.qos = mqtt::Qos::kExactlyOnce;
+  return seconds;
+}
 
 ThreadIndex home_of(Connection& connection, std::string_view authorization, const Context& context,
                     bool has_authenticators) {

@@ -13,6 +13,11 @@
 
 namespace godwit::door {
 
+// Puts the request's Idempotency-Key into its call, if it can be honoured. Returns for how many
+// seconds it will be remembered, or 0.
+[[nodiscard]] std::uint32_t take_key(Connection& connection, const http::Request& request,
+                                     const front::FrontSettings& settings);
+
 // Returns the present thread for a request that any thread can serve.
 [[nodiscard]] ThreadIndex home_of(Connection& connection, std::string_view authorization,
                                   const Context& context, bool has_authenticators);

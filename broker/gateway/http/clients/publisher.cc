@@ -34,11 +34,6 @@ void Publisher::serve(Connection& caller) {
         {Problem::kBadRequest,
          "MQTT cannot retain an empty message. DELETE removes a retained message."});
   }
-  if (!request.call.idempotency_key.empty() &&
-      protocol().offer().session_expiry_seconds.value_or(UINT32_MAX) < Limits::kKeyTime.count()) {
-    return caller.refuse(
-        {Problem::kNotOffered, "Idempotency-Key needs sessions that are kept for 10 minutes."});
-  }
   // A request with a key has paid before its session was made.
   if (request.call.idempotency_key.empty() && !charge_or_refuse(caller)) {
     return;

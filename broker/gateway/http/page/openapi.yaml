@@ -29,7 +29,8 @@ paths:
       summary: Publish a message
       description: >-
         With the header Idempotency-Key, a repeat of the same topic and payload within 10 minutes is
-        not published again. Such a message has QoS 2, and cannot be retained.
+        not published again. Such a message has QoS 2. Where the key cannot be honoured, as with retain
+        or qos=0, the answer names it in the header Godwit-Ignored.
       parameters:
         - $ref: '#/components/parameters/qos'
         - name: retain
