@@ -67,10 +67,10 @@ foreach(
   broker/login/kinds/http
   broker/login/kinds/postgresql
   broker/login/chain
-  broker/admin
   broker/session/tracing/otlp
   cluster/raft
   cluster/membership
+  broker/admin
   cluster/replica
   broker/shard_server
   cluster/peer

@@ -28,6 +28,7 @@ struct Principal {
 struct Subject {
   const Principal& principal;
   std::string_view client_id;
+  bool is_connector = false;  // It is a part of the broker, and has all rights.
 };
 
 }  // namespace godwit::access

@@ -3,10 +3,11 @@ add_room(admin
           agent/agent.cc agent/node_status.cc agent/scans.cc agent/stored_access.cc
           agent/shard_answers.cc agent/trace_logs.cc agent/visits.cc
           api/api.cc api/arguments.cc api/call.cc api/continuation.cc api/access/flapping_routes.cc api/openapi.cc api/route.cc
-          api/shard_reader.cc
+          api/level_rise.cc api/shard_reader.cc
           api/masked_urls.cc api/connectors/connector_changes.cc api/connectors/connector_routes.cc
           api/connectors/letter.cc api/connectors/letter_queue.cc api/connectors/letter_routes.cc
           api/connectors/letter_sweep.cc api/connectors/requeues.cc api/connectors/survey.cc
+          api/connectors/reservation.cc
           api/access/access_routes.cc api/access/records.cc api/access/user_end.cc
           api/access/user_import_routes.cc api/access/user_routes.cc
           api/routes/client_routes.cc api/routes/explanation.cc api/routes/listener_routes.cc
@@ -19,9 +20,9 @@ add_room(admin
   HEADERS cluster_page.h control.h handlers.h json.h operations.h readiness.h tokens.h workers.h
           agent/agent.h agent/host.h agent/json_values.h agent/node_status.h agent/problem.h
           agent/questions.h agent/scans.h agent/stored_access.h agent/trace_logs.h agent/visits.h
-          agent/shard_answers.h agent/shard_questions.h api/shard_reader.h
+          agent/shard_answers.h agent/shard_questions.h api/level_rise.h api/shard_reader.h
           api/api.h api/arguments.h api/call.h api/continuation.h api/openapi.h api/route.h
-          api/masked_urls.h
+          api/masked_urls.h api/connectors/reservation.h
           api/connectors/connector_changes.h api/connectors/letter.h api/connectors/letter_queue.h
           api/connectors/letter_sweep.h api/connectors/requeues.h api/connectors/survey.h
           api/routes/explanation.h api/routes/lookup.h api/routes/publishing.h

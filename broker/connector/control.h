@@ -55,4 +55,10 @@ class Control {
   [[nodiscard]] virtual Result<void> test(std::string_view name) = 0;
 };
 
+// Returns the sentences for a connector whose client id a client has.
+[[nodiscard]] inline std::string describe_taken_id(const std::string& client_id) {
+  return "The broker needs the client id " + client_id +
+         " for this, but a client has a session with it. `godwit ctl sessions end` discards that.";
+}
+
 }  // namespace godwit::connector

@@ -76,7 +76,8 @@ Front::Parts::Parts(const FrontSettings& its_settings,
       directory({settings, sessions, index, groups, retained_home, lifecycle, turn_time}),
       steering({settings, connections, sessions, subscriptions, retained, delivery, lifecycle, link,
                 probe, stages, turn_time, events}),
-      operator_publishes({settings, fanout, retained_home, pending_acks, probe, turn_time}) {}
+      operator_publishes(
+          {settings, policy, fanout, retained_home, pending_acks, probe, turn_time}) {}
 
 Connection& Front::Parts::add_connection(PeerInfo peer, Instant now) {
   Connection& connection = connections.add(now);

@@ -210,4 +210,16 @@ std::optional<Flaw> unprotected_server(const Definition& definition) {
   return std::nullopt;
 }
 
+std::pair<std::string_view, std::string_view> name_and_claim(std::string_view entry) {
+  const std::string_view name = entry.substr(0, entry.find('='));
+  return {name, name == entry ? entry : entry.substr(name.size() + 1)};
+}
+
+bool may_supply(const Definition& definition, std::string_view attribute) {
+  return definition.kind != Kind::kJwt ||
+         std::ranges::any_of(definition.attribute_claims, [&](std::string_view entry) {
+           return name_and_claim(entry).first == attribute;
+         });
+}
+
 }  // namespace godwit::login

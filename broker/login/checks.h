@@ -5,6 +5,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "broker/connector/checks.h"
@@ -22,5 +23,10 @@ using connector::Flaw;
 
 // Returns a flaw if the server is on another machine, and no certificate has to prove who it is.
 [[nodiscard]] std::optional<Flaw> unprotected_server(const Definition& definition);
+
+// Splits an entry of Definition::attribute_claims.
+[[nodiscard]] std::pair<std::string_view, std::string_view> name_and_claim(std::string_view entry);
+// A service or a database may answer with any attribute, and a token only with the listed ones.
+[[nodiscard]] bool may_supply(const Definition& definition, std::string_view attribute);
 
 }  // namespace godwit::login

@@ -2,7 +2,7 @@ add_room(node
   SOURCES listeners/gateway_settings.cc listeners/listeners.cc node.cc reload.cc serve.cc shutdown.cc start_log.cc
           admin/administration.cc admin/current_logins.cc admin/live_access.cc admin/node_host.cc
           connectors/connector_metrics.cc connectors/connectors.cc connectors/plan.cc
-          connectors/slot.cc connectors/survey.cc
+          connectors/letter_topics.cc connectors/slot.cc connectors/survey.cc
           listeners/amqp_supervisor.cc listeners/io_settings.cc listeners/listener_facts.cc
           process/listen_problem.cc process/log_output.cc process/log_sink.cc
           process/service_manager.cc
@@ -19,7 +19,7 @@ add_room(node
           admin/administration.h admin/current_logins.h admin/live_access.h
           admin/login_gate.h admin/node_host.h
           connectors/connector_metrics.h connectors/connectors.h connectors/plan.h
-          connectors/slot.h connectors/survey.h
+          connectors/letter_topics.h connectors/slot.h connectors/survey.h
           listeners/amqp_supervisor.h listeners/io_settings.h listeners/listener_facts.h
           process/control_socket.h process/listen_problem.h process/log_output.h process/log_sink.h
           process/io_share.h process/service_manager.h process/stop_request.h
@@ -34,3 +34,8 @@ add_room(node
   MAY_USE base os mqtt access crypto front records session shard gateway coap door net admin storage rocksdb membership replica
           shard_server peer transport otlp config relay child connector runner login chain
   PACKAGES fmt::fmt nlohmann_json::nlohmann_json)
+
+add_batch(node wiring COLD
+  SOURCES node.cc reload.cc serve.cc shutdown.cc start_log.cc admin/administration.cc admin/node_host.cc
+          connectors/ listeners/ process/listen_problem.cc process/service_manager.cc status/)
+add_batch(node data_path READS nlohmann SOURCES admin/ process/ shards/ store/)

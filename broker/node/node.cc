@@ -132,11 +132,20 @@ Result<std::unique_ptr<Node>, Problems> Node::build(config::Loaded loaded, const
   if (!store) {
     return fail(std::move(store.error()));
   }
-  auto shards = NodeShards::load(**store, loaded.config, *loaded.files.access.policy,
-                                 Log(needs.sink.of(LogRoom::kShards)));
+  // The shards queue without regard to dead letters until LiveAccess knows more. The fronts check
+  // each delivery again.
+  auto& policy = loaded.files.access.policy;
+  auto shards =
+      NodeShards::load(**store, loaded.config, *policy->with(access::DeadLetters::kUnknown),
+                       Log(needs.sink.of(LogRoom::kShards)));
   if (!shards) {
     return fail(std::move(shards.error()));
   }
+  const bool needs_letters = (*shards)->cluster().has(membership::Feature::kQueueChoices) &&
+                             !plan_connectors(loaded.config, {}).empty();
+  policy =
+      policy->with(needs_letters || (*shards)->has_letter_queue() ? access::DeadLetters::kInUse
+                                                                  : access::DeadLetters::kUnknown);
   make_room_for_retained(loaded, **shards, Log(needs.sink));
   if (!(*store)->plan().is_alone()) {
     if (auto listens = (*shards)->listen(loaded.config.cluster, loaded.files.certificates.cluster,
@@ -228,8 +237,10 @@ void Node::build_administration(config::Origins origins) {
   const std::uint16_t front =
       net::first_thread_for_clients(config_.io_threads, config_.shard_threads);
   connectors_ = std::make_unique<Connectors>(
-      config_,
-      Connectors::Needs{needs_.clock, log_, *shards_, access_, service_, *mailboxes()[front]});
+      config_, Connectors::Needs{needs_.clock, log_, *shards_, access_, service_,
+                                 *mailboxes()[front], [this](const auto& done) {
+                                   administration_->api().reserve_for_dead_letters(done);
+                                 }});
   operations_ = std::make_unique<NodeOperations>(
       sheets(), [this] { return health(); }, [this] { return cluster_page(); },
       [this](MetricSheet& sheet) {

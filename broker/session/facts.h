@@ -79,9 +79,10 @@ struct SessionFacts {
   std::uint64_t subscriptions = 0;
   QueueFacts queue;
   std::optional<std::string> authenticator = {};
-  // Lists leave out the next two fields, so they do not travel between nodes.
+  // Lists leave out the next fields, so they do not travel between nodes.
   access::Grant grant = {};
   std::uint64_t login_end_milliseconds = 0;  // The end counts from 1970, and 0 means none.
+  bool is_connector = false;
 };
 
 struct ConnectionFacts {

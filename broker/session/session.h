@@ -30,6 +30,7 @@ struct Session {
   access::Principal principal;
   std::uint32_t expiry_interval_seconds = 0;
   bool by_certificate = false;  // A client certificate has proven the user name on a connection.
+  bool is_connector = false;
   // The epoch that the client id's home has given to this ownership of the session (P-12).
   std::uint64_t epoch = 0;
 
@@ -40,7 +41,7 @@ struct Session {
   PacketIdSet received_qos2;
 
   [[nodiscard]] bool is_persistent() const { return expiry_interval_seconds != 0; }
-  [[nodiscard]] access::Subject subject() const { return {principal, key.client_id}; }
+  [[nodiscard]] access::Subject subject() const { return {principal, key.client_id, is_connector}; }
 };
 
 }  // namespace godwit::session

@@ -130,8 +130,6 @@ class OneNode(Life, SteeredNode):
             for words in (("sessions", "end", session), ("queues", "clear", session), ("bans", "add", "client", session),
                           ("subscriptions", "remove", session, "out/#")):
                 self.assertIn("belongs to the connectors", self.ctl(*words, code=1))
-        for words in (("users", "remove"), ("users", "reset"), ("users", "set", "--stdin"), ("bans", "add", "user")):
-            self.assertIn("belongs to the connectors", self.ctl(*words, "$connector", input_text="a password\n", code=1))
         self.assertIn("dead clear", self.ctl("connectors", "remove", "$dead", code=1))
 
         self.godwit.reload(self.frame)

@@ -131,17 +131,6 @@ class OneNode(CommonTest):
         self.reload(remote_prefix="far/")
         self.expect([b"last"])
 
-    def test_no_client_can_pass_for_a_connector(self):
-        self.godwit = self.make_godwit()
-        users = self.godwit.folder / "users"
-        self.assertEqual(run("passwd", str(users), "other", "--stdin", input_text="a long secret\n").returncode, 0)
-        users.write_text(users.read_text() + users.read_text().replace("other", "$connector"))
-        self.godwit.configure(f'[access]\npassword_file = "{users}"\n')
-        self.godwit.start()
-        for client_id, user, code in ("a", "other", 0), ("$connector/x", "other", 0x85), ("b", "$connector", 0x87):
-            with RawClient(self.godwit.port) as client:
-                self.assertEqual(client.connect(client_id, user_name=user, password=b"a long secret").reason, code)
-
     def test_a_restored_backup_has_its_backlog_under_new_ids(self):
         self.hook.answer = 503
         node = self.start()

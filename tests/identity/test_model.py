@@ -19,6 +19,7 @@ from kit.broker import program
 from kit.seeds import SEED
 
 SCENES = int(os.environ.get("GODWIT_TEST_SCENES", "3"))
+LETTERS = '[[queue]]\nclient_id = "nobody"\ndead_letters = true\n'  # The model has them in use.
 
 
 def sample(first):
@@ -31,7 +32,7 @@ class Model(IdentityTest):
         self.signer, self.stored = Signer(), []
         fleet = authenticator("fleet", "jwt", key_file="key.pem", issuer=ISSUER, audience=AUDIENCE, roles_claim="roles",
                               attribute_claims=["site", "zone"], allow_topic_characters=True)
-        self.godwit = self.make_godwit(fleet + "".join(map(listener, ("ws", "http", "coap", "amqp"))), nodes=3)
+        self.godwit = self.make_godwit(fleet + "".join(map(listener, ("ws", "http", "coap", "amqp"))) + LETTERS, nodes=3)
         self.signer.write_pem(self.godwit.folder / "key.pem")
         self.godwit.start()
 

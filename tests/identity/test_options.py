@@ -30,6 +30,19 @@ class Options(IdentityTest):
             config = listener("tcp", name="devices") + listener("ws") + table(kind, listeners=["devices", "ws"])
             self.assertEqual(self.check(config, "--profile", "hardened"), (0, ""))
 
+    def test_an_attribute_that_nothing_supplies_is_named(self):
+        rule = "allow everyone any sites/%{site}/#"
+        for config, is_named in ((table("jwt", attribute_claims=["zone=site"]), True),
+                                 (table("jwt", attribute_claims=["site=place"]), False), (table("http"), False)):
+            done = self.make_godwit(config, rules=rule).check()
+            self.assertEqual((done.returncode, "supplies the attribute site" in done.stderr), (0, is_named), done.stderr)
+        godwit = self.make_godwit("[access]\nallow_anonymous = true\n", rules=rule).start()
+        self.assertIn(rule, godwit.wait_for_event("rule_doubtful")["detail"])
+        godwit.ctl("rules", "set", "stored", "deny everyone any %{x}")
+        godwit.stop()
+        godwit.start()
+        godwit.wait(lambda: len(godwit.events("rule_doubtful")) == 4, "each warning once for each start")
+
     def test_the_example_of_the_threat_model_suits_the_hardened_profile(self):
         godwit = self.make_godwit(example("threats.md"), rules="")
         Authority(godwit.folder).issue("server")

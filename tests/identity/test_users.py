@@ -97,7 +97,7 @@ class OneNode(Logins, AdminOfOne):
 
     def test_a_mistake_is_named_by_its_line_and_changes_nothing(self):
         for line in ("b:plain-secret", "b,plain-secret", "a", f":{HASH}", f"b:{HASH[:-2]}", "b\u200b", "Our devices",
-                     "3.5E+14", "x" * 257, "$connector:", f"#b:{HASH}"):
+                     "3.5E+14", "x" * 257, f"#b:{HASH}"):
             said = self.import_users(f"a\n{line}\n", "--secrets", "secrets", code=2)
             self.assertIn("list:2: ", said)
             self.assertNotIn("plain-secret", said)
@@ -126,7 +126,7 @@ class OneNode(Logins, AdminOfOne):
 class Cluster(Logins, AdminOfCluster):
     def test_every_node_gets_the_users(self):
         nodes = self.start_steered()
-        self.wait(lambda: all(node.metric("godwit_cluster_level") == 3 for node in nodes), "feature level 3")
+        self.wait(lambda: all(node.metric("godwit_cluster_level") >= 3 for node in nodes), "feature level 3")
         self.admin_at(nodes[0]).call("POST", "/users", users=lines_of(range(1_000)))
         [edge] = self.start_edges(nodes[0], 1)
         self.expect_edges(nodes, [edge])

@@ -1,7 +1,6 @@
 #include "broker/access/authentication/logins.h"
 
 #include "broker/access/authentication/authenticator.h"
-#include "broker/mqtt/text/connector_names.h"
 
 namespace godwit::access {
 
@@ -10,8 +9,7 @@ bool can_log_in(const SessionOwner& owner, const PasswordAuthenticator& password
   if (owner.is_name_ignored) {
     return passwords.ignores_names();
   }
-  if (owner.has_grant || owner.user_name == mqtt::kConnectorUser ||
-      passwords.knows(owner.user_name)) {
+  if (owner.has_grant || passwords.knows(owner.user_name)) {
     return true;
   }
   if (owner.user_name.empty() || certificates == CertificateNames::kNowhere) {

@@ -320,27 +320,22 @@ FilterAccess rules_access(const Rules& rules, const Subject& subject, mqtt::Topi
   return verdicts.access();
 }
 
-bool is_connector(const Subject& subject) {
-  return subject.principal.user_name.view() == mqtt::kConnectorUser;
-}
-
 // Returns what follows `$dead/REASON/` in a topic or filter that begins with `$dead/`.
 std::string_view original_of(std::string_view letter) {
   const std::size_t slash = letter.find('/', mqtt::kDeadPrefix.size());
   return slash == std::string_view::npos ? std::string_view() : letter.substr(slash + 1);
 }
 
-// Only the broker writes dead letters, and a reader needs the right to the original topic too.
 template <class Rules>
 [[gnu::noinline]] bool judge(const Rules& rules, const Subject& subject, Action action,
-                             mqtt::TopicName topic) {
+                             mqtt::TopicName topic, bool has_dead_letters) {
   bool is_allowed = rules_allow(rules, subject, action, topic);
-  if (topic.begins_with_dollar() && topic.text().starts_with(mqtt::kDeadPrefix)) [[unlikely]] {
+  if (has_dead_letters && topic.text().starts_with(mqtt::kDeadPrefix)) [[unlikely]] {
     const auto original = mqtt::TopicName::from_checked(original_of(topic.text()));
     is_allowed = is_allowed && action == Action::kSubscribe &&
                  (original.empty() || rules_allow(rules, subject, action, original));
   }
-  return is_allowed || is_connector(subject);
+  return is_allowed || subject.is_connector;
 }
 
 }  // namespace
@@ -376,6 +371,12 @@ std::shared_ptr<const Policy> Policy::behind(const Policy& first) const {
   return std::shared_ptr<const Policy>(new Policy(std::move(rules)));
 }
 
+std::shared_ptr<const Policy> Policy::with(DeadLetters dead_letters) const {
+  auto policy = std::make_shared<Policy>(*this);
+  policy->dead_letters_ = dead_letters;
+  return policy;
+}
+
 std::optional<std::string> Policy::deciding_rule(const Subject& subject, Action action,
                                                  mqtt::TopicName topic) const {
   const std::optional<Decision> made = decision(subject, action, topic);
@@ -406,11 +407,20 @@ std::optional<Decision> Policy::decision(const Subject& subject, Action action,
 }
 
 bool Policy::uses_grants() const {
-  return std::ranges::any_of(rules_->rules, [](const Rule& rule) {
-    return rule.who == Rule::Who::kRole ||
-           std::ranges::count(rule.pattern, PatternLevel::Kind::kAttribute, &PatternLevel::kind) >
-               0;
-  });
+  return std::ranges::count(rules_->rules, Rule::Who::kRole, &Rule::who) > 0 ||
+         !attributes().empty();
+}
+
+std::map<std::string, std::string> Policy::attributes() const {
+  std::map<std::string, std::string> found;
+  for (const Rule& rule : rules_->rules) {
+    for (const PatternLevel& level : rule.pattern) {
+      if (level.kind == PatternLevel::Kind::kAttribute && !found.contains(level.text)) {
+        found.emplace(level.text, line_of(rule));
+      }
+    }
+  }
+  return found;
 }
 
 bool Policy::allows_all() const { return rules_->everything_allowed; }
@@ -418,15 +428,16 @@ bool Policy::allows_all() const { return rules_->everything_allowed; }
 bool Policy::authorize(const Subject& subject, Action action, mqtt::TopicName topic) const {
   return (rules_->everything_allowed && subject.principal.grant.empty() &&
           !topic.begins_with_dollar()) ||
-         judge(*rules_, subject, action, topic);
+         judge(*rules_, subject, action, topic, has_dead_letters());
 }
 
 FilterAccess Policy::authorize_filter(const Subject& subject, mqtt::TopicFilter filter) const {
-  if ((rules_->everything_allowed && !has_deciding_grant(subject)) || is_connector(subject)) {
+  if ((rules_->everything_allowed && !has_deciding_grant(subject)) || subject.is_connector) {
     return FilterAccess::kAll;
   }
   const FilterAccess access = rules_access(*rules_, subject, filter);
-  if (access != FilterAccess::kAll || !filter.pattern().starts_with(mqtt::kDeadPrefix)) {
+  if (access != FilterAccess::kAll || !has_dead_letters() ||
+      !filter.pattern().starts_with(mqtt::kDeadPrefix)) {
     return access;
   }
   // A wildcard at this place also matches the original topics that begin with `$`.

@@ -69,8 +69,8 @@ std::string Agent::answer(std::string_view question) {
                TrialQuestion, FlappingQuestion, ListenersQuestion, OfShard<AddresseeQuestion>,
                OfShard<HoldingQuestion>, OfShard<MarkQuestion>, OfShard<SessionsQuestion>,
                OfShard<SubscribersQuestion>, OfShard<GroupsQuestion>, OfShard<WaitingQuestion>,
-               OfShard<QueuesQuestion>, OfShard<UserQuestion>, OfShard<TableQuestion>>(
-          parse_as<Envelope>(question).value_or(Envelope()));
+               OfShard<QueuesQuestion>, OfShard<UserQuestion>, OfShard<PrefixQuestion>,
+               OfShard<TableQuestion>>(parse_as<Envelope>(question).value_or(Envelope()));
   return text_of(json_of(body ? Envelope{.body = *std::move(body)}
                               : Envelope{std::string(body.error().kind.name), body.error().detail,
                                          body.error().kind.status}));

@@ -163,7 +163,7 @@ Holding look_at(const session::SessionView& view, const LookQuestion& question,
   const auto topic = mqtt::TopicName::from_checked(question.topic);
   if (!topic.empty()) {
     const access::Principal principal{TenantId(), holding.session.user, holding.session.grant};
-    const access::Subject subject{principal, question.client_id};
+    const access::Subject subject{principal, question.client_id, holding.session.is_connector};
     holding.may_see = policy.authorize(subject, access::Action::kSubscribe, topic);
     holding.rights = describe_rights(policy, subject, access::Action::kSubscribe, topic);
     holding.rule = policy.deciding_rule(subject, access::Action::kSubscribe, topic);

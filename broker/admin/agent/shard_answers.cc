@@ -9,8 +9,8 @@
 namespace godwit::admin {
 namespace {
 
-// One visit reads at most this many sessions in the search for those of a user.
-constexpr std::uint32_t kUserSlotsMax = 4'096;
+// One visit of a sweep reads at most this many sessions.
+constexpr std::uint32_t kSweptSlotsMax = 4'096;
 
 void name_node(session::SessionFacts& session, const std::vector<Member>& members) {
   const auto member = std::ranges::find(members, NodeId(session.node_id), &Member::id);
@@ -49,18 +49,18 @@ Mark mark_of(shard::Sessions& sessions, const shard::DurableSession& session,
   return mark;
 }
 
-// Returns the slot at which the next visit goes on, or nothing after the last.
-std::optional<std::uint32_t> add_remains(const ReplicaView& replica, std::uint32_t from,
-                                         const std::string& user, UserRemains& remains) {
+void add_remains(const ReplicaView& replica, std::uint32_t from, std::uint32_t end,
+                 const std::string& user, UserRemains& remains) {
   shard::Shard& shard = *replica.shard;
   shard::Directory directory(shard, replica.now);
-  const std::uint32_t end = std::min(directory.slot_count(), from + kUserSlotsMax);
+  remains.spares_connectors = true;
   for (std::uint32_t slot = from; slot < end; ++slot) {
     const session::SessionView* view = directory.at(slot);
     const shard::DurableSession* its = view != nullptr && view->user() == user
                                            ? shard.sessions().find(TenantId(), view->client_id())
                                            : nullptr;
-    if (its != nullptr && its->row.by_certificate != true && its->row.login.grant.empty()) {
+    if (its != nullptr && !its->is_connector() && its->row.by_certificate != true &&
+        its->row.login.grant.empty()) {
       ++remains.left;
       if (!its->connected() && remains.absent.size() < UserRemains::kAbsentMax) {
         remains.absent.push_back({its->number.value(), its->row.epoch.value()});
@@ -68,12 +68,11 @@ std::optional<std::uint32_t> add_remains(const ReplicaView& replica, std::uint32
     }
   }
   if (end < directory.slot_count()) {
-    return end;
+    return;
   }
   shard.wills().for_each_unpublished([&](auto /*number*/, const records::DueWillRow& will) {
     remains.left += will.user_name == user && will.grant.empty() && will.due <= replica.now ? 1 : 0;
   });
-  return std::nullopt;
 }
 
 }  // namespace
@@ -136,7 +135,8 @@ Outcome<Addressee> ShardAnswers::to(const AddresseeQuestion& question) {
                    row.requeued,
                    rest(row.queue_messages_max, session->queue.size()),
                    rest(row.queue_bytes_max, row.queued_bytes),
-                   grant_to_text(row.login.grant)};
+                   grant_to_text(row.login.grant),
+                   !session->is_connector()};
     }
   });
   return after(visited, addressee);
@@ -265,20 +265,39 @@ Outcome<std::vector<BacklogFacts>> ShardAnswers::to(const QueuesQuestion& questi
   return largest_backlogs(host_, visits_, whole_scan({}), question.which);
 }
 
-Outcome<UserRemains> ShardAnswers::to(const UserQuestion& question) {
-  UserRemains remains;
+template <class Reply, class Step>
+Outcome<Reply> ShardAnswers::sweep(const Step& step) {
+  Reply reply;
   std::uint64_t copy = 0;
   Outcome<void> visited;
   for (std::optional<std::uint32_t> slot = 0; slot && visited;) {
     visited = visits_.shard(shard_, [&](const ReplicaView& view) {
       if (std::exchange(copy, view.copy) != view.copy) {
-        remains = {};
+        reply = {};
         slot = 0;
       }
-      slot = add_remains(view, *slot, question.user, remains);
+      const std::uint32_t count = shard::Directory(*view.shard, view.now).slot_count();
+      const std::uint32_t end = std::min(count, *slot + kSweptSlotsMax);
+      step(view, *slot, end, reply);
+      slot = end < count ? std::optional(end) : std::nullopt;
     });
   }
-  return after(visited, remains);
+  return after(visited, reply);
+}
+
+Outcome<UserRemains> ShardAnswers::to(const UserQuestion& question) {
+  return sweep<UserRemains>([&](const ReplicaView& view, auto from, auto end, auto& remains) {
+    add_remains(view, from, end, question.user, remains);
+  });
+}
+
+Outcome<std::optional<std::string>> ShardAnswers::to(const PrefixQuestion& question) {
+  return sweep<PrefixQuestion::Reply>(
+      [&](const ReplicaView& view, auto from, auto end, auto& found) {
+        if (!found) {
+          found = shard::Directory(*view.shard, view.now).find_below(question.prefix, from, end);
+        }
+      });
 }
 
 Outcome<std::vector<ShardFacts>> ShardAnswers::to(const TableQuestion& /*question*/) {

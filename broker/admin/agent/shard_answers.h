@@ -39,9 +39,13 @@ class ShardAnswers {
   [[nodiscard]] Outcome<std::vector<session::QueueFacts>> to(const WaitingQuestion& question);
   [[nodiscard]] Outcome<std::vector<BacklogFacts>> to(const QueuesQuestion& question);
   [[nodiscard]] Outcome<UserRemains> to(const UserQuestion& question);
+  [[nodiscard]] Outcome<std::optional<std::string>> to(const PrefixQuestion& question);
   [[nodiscard]] Outcome<std::vector<ShardFacts>> to(const TableQuestion& question);
 
  private:
+  // Calls `step` with each slice of the slots, and begins anew if the replica is replaced.
+  template <class Reply, class Step>
+  [[nodiscard]] Outcome<Reply> sweep(const Step& step);
   // Returns the last entry that the replica has applied.
   [[nodiscard]] Outcome<std::uint64_t> wait_for(std::uint64_t applied_min);
   [[nodiscard]] Scan whole_scan(const session::Sieve& sieve) const;

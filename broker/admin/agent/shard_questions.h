@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "broker/admin/agent/questions.h"
+#include "broker/mqtt/text/connector_names.h"
 
 namespace godwit::admin {
 
@@ -97,8 +98,11 @@ struct Addressee {
   std::uint64_t messages_free = 0;
   std::uint64_t bytes_free = 0;
   std::string grant = {};  // This is the result of grant_to_text.
+  bool is_client = false;  // Version 0.3.0 does not send this, and goes by the user alone.
+
+  [[nodiscard]] bool is_connector() const { return user == mqtt::kConnectorUser && !is_client; }
 };
-GODWIT_FIELDS(Addressee, session, user, requeued, messages_free, bytes_free, grant);
+GODWIT_FIELDS(Addressee, session, user, requeued, messages_free, bytes_free, grant, is_client);
 
 struct AddresseeQuestion {
   using Reply = Addressee;
@@ -200,14 +204,21 @@ struct UserRemains {
 
   std::uint64_t left = 0;  // This counts the sessions, and the wills that are due.
   std::vector<SessionEpoch> absent;
+  bool spares_connectors = false;  // Version 0.3.0 counts them for mqtt::kConnectorUser.
 };
-GODWIT_FIELDS(UserRemains, left, absent);
+GODWIT_FIELDS(UserRemains, left, absent, spares_connectors);
 
 struct UserQuestion {
   using Reply = UserRemains;
   std::string user;
 };
 GODWIT_FIELDS(UserQuestion, user);
+
+struct PrefixQuestion {
+  using Reply = std::optional<std::string>;  // It describes something that is stored below it.
+  std::string prefix;
+};
+GODWIT_FIELDS(PrefixQuestion, prefix);
 
 // The reply describes the shard, and all others of which the node has a replica.
 struct TableQuestion {

@@ -29,6 +29,8 @@ inline constexpr std::string_view kBanRecord = "ban";
 // A pause is a record of its own, so that it cannot undo a definition that is set at the same time.
 inline constexpr std::string_view kConnectorRecord = "connector";
 inline constexpr std::string_view kPauseRecord = "pause";
+// The name of this record is a prefix of topics that a feature has taken for good.
+inline constexpr std::string_view kPrefixRecord = "prefix";
 
 struct AccessRecord {
   std::string name;  // The name of a ban is its kind, a colon, and who is banned.
@@ -63,6 +65,9 @@ class StoredAccess {
   [[nodiscard]] std::size_t count(std::string_view kind) const;
   [[nodiscard]] std::size_t size() const {
     return users_.size() + ban_records_.size() + rule_records_.size() + other_records_.size();
+  }
+  [[nodiscard]] bool reserves(std::string_view prefix) const {
+    return find(key_of(kPrefixRecord, prefix)).has_value();
   }
   [[nodiscard]] const access::StoredUsers& users() const { return users_; }
 

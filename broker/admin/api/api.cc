@@ -7,6 +7,7 @@
 
 #include "broker/admin/api/arguments.h"
 #include "broker/admin/api/call.h"
+#include "broker/admin/api/connectors/reservation.h"
 #include "broker/admin/api/continuation.h"
 #include "broker/admin/api/openapi.h"
 #include "broker/http/conditions.h"
@@ -133,11 +134,6 @@ Result<std::size_t, Response> Api::screen(const http::Head& head, const http::Pe
   if (const auto unmet = http::unmet_field(request)) {
     return fail(refuse(*unmet));
   }
-  if (admitted->route->method != "GET" && !request.field(http::kIdempotencyKey).empty()) {
-    return fail(count(problem(kNotOffered,
-                              "The administration would not notice a repeated Idempotency-Key. The "
-                              "HTTP gateway does, for a publish.")));
-  }
   // Only a publish needs a large body.
   constexpr std::size_t kSmallBodyBytesMax = std::size_t{256} << 10U;
   const std::size_t bytes_max =
@@ -200,6 +196,14 @@ void Api::serve_edge(RelayQuestion question,
   }
 }
 
+void Api::reserve_for_dead_letters(const std::function<void(Outcome<void>)>& done) {
+  if (!workers_.post([this, done] {
+        done(admin::reserve_for_dead_letters(Call(needs_.agent, {}, Json::object())));
+      })) {
+    done(too_busy());
+  }
+}
+
 Response Api::run(const Admitted& admitted, const Request& request, const http::Peer& peer) {
   const Route& route = *admitted.route;
   const auto arguments = read_arguments(route, request.target, request.body);
@@ -215,7 +219,11 @@ Response Api::run(const Admitted& admitted, const Request& request, const http::
                                     {"arguments", audited_arguments(route, *arguments)},
                                     {"outcome", outcome ? kDone : outcome.error().kind.name}});
   }
-  return count(std::move(outcome));
+  Response response = count(std::move(outcome));
+  if (std::string ignored = http::ignored_fields(request, false); !ignored.empty()) {
+    response.fields.push_back({std::string(http::kIgnoredField), std::move(ignored)});
+  }
+  return response;
 }
 
 Response Api::count(Outcome<Response> outcome) {

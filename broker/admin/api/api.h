@@ -44,6 +44,9 @@ class Api final : public http::Service {
   [[nodiscard]] Response refuse(const http::Refusal& refusal) override;
   void serve(Request request, const http::Peer& peer, std::function<void(Response)> reply) override;
 
+  // Reserves the names of dead letters without a request. Any thread may call `done`.
+  void reserve_for_dead_letters(const std::function<void(Outcome<void>)>& done);
+
   // Returns when no handler runs. The owner calls it after Visits::stop.
   void stop() { workers_.stop(); }
 

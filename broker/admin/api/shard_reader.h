@@ -1,5 +1,5 @@
 // A ShardReader gets a handler the content of any shard: from this node's replica or, in a spread
-// cluster, from a node that has one.
+// cluster and at an edge node, from a node that has one.
 //
 // A node that has caught up knows how far each log goes, also of the shards that it lacks. It names
 // that entry in the question, so the other node needs no read barrier of its own. Each reply raises
@@ -21,7 +21,9 @@ class ShardReader {
  public:
   explicit ShardReader(const Call& call) : ShardReader(call, call.has_caught_up()) {}
   ShardReader(const Call& call, bool has_caught_up)
-      : call_(call), is_spread_(call.host().is_spread()), has_caught_up_(has_caught_up) {}
+      : call_(call),
+        is_spread_(call.host().is_spread() || call.host().shape().is_edge),
+        has_caught_up_(has_caught_up) {}
 
   // `part` is a shard, or a front of a node that is alone.
   template <class Question, class Reply = typename Question::Reply>

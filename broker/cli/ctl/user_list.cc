@@ -10,7 +10,6 @@
 #include "broker/access/passwords/drawn_secret.h"
 #include "broker/access/passwords/password_file.h"
 #include "broker/access/passwords/password_line.h"
-#include "broker/mqtt/text/connector_names.h"
 
 namespace godwit::cli {
 namespace {
@@ -85,7 +84,7 @@ std::string_view fault_of_user_row(std::string_view row, const ListedUser& user,
     return "the name is empty, has over 256 bytes, or has a quote or a character that is invisible "
            "or not UTF-8";
   }
-  return user.name == mqtt::kConnectorUser ? "this name belongs to the connectors" : "";
+  return "";
 }
 
 }  // namespace

@@ -3,6 +3,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include <cstdio>
 
 #include "base/encoding/plain_text.h"
@@ -60,6 +62,24 @@ std::vector<std::string> rule_warnings(const Access& files) {
 }
 
 }  // namespace
+
+std::vector<std::string> attribute_warnings(const access::Policy& policy,
+                                            const AccessConfig& config) {
+  constexpr std::size_t kWarningsMax = 32;
+  std::vector<std::string> warnings;
+  for (const auto& named : policy.attributes()) {
+    const auto supplies = [&](const login::Definition& one) {
+      return login::may_supply(one, named.first);
+    };
+    if (warnings.size() < kWarningsMax && std::ranges::none_of(config.authenticators, supplies)) {
+      warnings.push_back(
+          fmt::format("rule `{}`: no authenticator supplies the attribute {}, so that level "
+                      "matches nothing in an allow, and everything in a deny",
+                      named.second, named.first));
+    }
+  }
+  return warnings;
+}
 
 void log_warnings(const Log& log, const Loaded& loaded) {
   for (const std::string& warning : loaded.ignored_variables) {
@@ -124,6 +144,7 @@ void print_warnings(const Loaded& loaded) {
   print_warnings(loaded.config);
   print_warnings(loaded.files.access.users.warnings());
   print_warnings(rule_warnings(loaded.files.access));
+  print_warnings(attribute_warnings(*loaded.files.access.policy, loaded.config.access));
   print_warnings(loaded.files.certificates.warnings);
 }
 

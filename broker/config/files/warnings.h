@@ -19,4 +19,9 @@ void print_warnings(const Loaded& loaded);
 void print_warnings(const Config& config);
 void print_warnings(const std::vector<std::string>& warnings);
 
+// Names the first attributes in the rules that no authenticator can supply. A node logs these
+// itself, because it also knows the stored rules.
+[[nodiscard]] std::vector<std::string> attribute_warnings(const access::Policy& policy,
+                                                          const AccessConfig& config);
+
 }  // namespace godwit::config

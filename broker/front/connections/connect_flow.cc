@@ -8,7 +8,6 @@
 #include "broker/front/connections/ownership/proven_names.h"
 #include "broker/front/state/connect_packet.h"
 #include "broker/front/state/connector_peer.h"
-#include "broker/mqtt/text/connector_names.h"
 
 namespace godwit::front {
 namespace {
@@ -115,8 +114,7 @@ ReasonCode ConnectFlow::check(const Connection& connection, const mqtt::Connect&
     return ReasonCode::kClientIdentifierNotValid;  // MQTT-3.1.3-8
   }
   const auto begins_id = [&](std::string_view text) { return packet.client_id.starts_with(text); };
-  if (begins_id(mqtt::kConnectorPrefix) ||
-      (!connection.is_local && std::ranges::any_of(needs_.settings.gateway_prefixes, begins_id))) {
+  if (!connection.is_local && std::ranges::any_of(needs_.settings.gateway_prefixes, begins_id)) {
     return ReasonCode::kClientIdentifierNotValid;
   }
   // E-082: MQTT 3.1.1 assigns a client id only to a clean session, and 3.1 never assigns one.
@@ -176,9 +174,6 @@ void ConnectFlow::authenticated(Connection& connection, access::AuthenticationRe
   if (refusal == ReasonCode::kSuccess && !connection.certificate_name().empty() &&
       result.principal.user_name.view() != connection.certificate_name()) {
     refusal = ReasonCode::kBadUserNameOrPassword;
-  }
-  if (refusal == ReasonCode::kSuccess && result.principal.user_name == mqtt::kConnectorUser) {
-    refusal = ReasonCode::kNotAuthorized;  // That user has all rights.
   }
   if (refusal != ReasonCode::kSuccess) {
     needs_.lifecycle.refuse(connection, client_id_of(connection), refusal, {}, result.cause);

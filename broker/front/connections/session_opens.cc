@@ -5,6 +5,7 @@
 
 #include "broker/front/common/mutant.h"
 #include "broker/front/shards/message_bytes.h"
+#include "broker/mqtt/text/connector_names.h"
 
 namespace godwit::front {
 
@@ -36,6 +37,14 @@ records::QueueChoices choices_for(const PendingConnect& connect, const QueueLimi
 void SessionOpens::begin(Connection& connection, std::unique_ptr<PendingConnect> connect,
                          std::uint64_t epoch, Instant now) {
   needs_.client_ids.begin_open(connect->key, epoch);
+  // A shard takes a counted session of this user for that of a connector.
+  if (connect->principal.user_name == mqtt::kConnectorUser && !connect->own_queue &&
+      choices_for(*connect, queue_for(connection, *connect, needs_.settings)).is_counted) {
+    needs_.client_ids.cancel_open(connect->key);
+    needs_.lifecycle.refuse(connection, connect->key.client_id.view(), ReasonCode::kNotAuthorized,
+                            "when_full and dead_letters are not offered to this user name");
+    return;
+  }
   connection.state = AwaitShard{std::move(connect)};
   connection.last_packet = now;
   if (needs_.admission.enter(connection.id, now)) {

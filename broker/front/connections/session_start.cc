@@ -35,6 +35,7 @@ SessionSlot& SessionStart::make_session(const PendingConnect& connect, std::uint
   SessionSlot& slot = needs_.sessions.add(connect.key);
   slot.in_shard = std::move(in_shard);
   slot.session.principal = connect.principal;
+  slot.session.is_connector = connect.own_queue.has_value();
   slot.session.epoch = epoch;
   if (slot.in_shard == nullptr || slot.is_registered()) {  // Otherwise the shard counts it.
     needs_.probe.session_created();

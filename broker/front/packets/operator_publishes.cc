@@ -11,7 +11,7 @@ std::optional<Objection> OperatorPublishes::objection(const Outline& outline) {
   if (is_broker_topic(outline.topic) || outline.topic.text().starts_with("$share/")) {
     return Objection{"reserved_topic", "Clients may not publish below $SYS/ or $share/."};
   }
-  if (outline.topic.text().starts_with(mqtt::kDeadPrefix)) {
+  if (needs_.policy.has_dead_letters() && outline.topic.text().starts_with(mqtt::kDeadPrefix)) {
     return Objection{"reserved_topic", "Only the broker publishes below $dead/."};
   }
   return objection_to_broker(outline);

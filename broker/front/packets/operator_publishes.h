@@ -10,6 +10,7 @@
 #include <optional>
 #include <string_view>
 
+#include "broker/access/rules/policy.h"
 #include "broker/front/fanout/fanout.h"
 #include "broker/front/retained/retained_home.h"
 #include "broker/front/shards/pending_acks.h"
@@ -26,6 +27,7 @@ class OperatorPublishes {
  public:
   struct Needs {
     const FrontSettings& settings;
+    const access::Policy& policy;
     Fanout& fanout;
     RetainedHome& retained;
     PendingAcks& pending_acks;

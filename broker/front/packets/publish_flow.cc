@@ -22,8 +22,8 @@ ReasonCode check_offers(const Offers& offers, const mqtt::Publish& publish) {
   return ReasonCode::kSuccess;
 }
 
-// Only a connector may publish such a letter. It frees its original, and the backlog that fills the
-// disk waits behind it.
+// Such a letter of a connector frees its original, and the backlog that fills the disk waits behind
+// it.
 bool frees_its_original(const mqtt::Publish& publish, const ShardSettings& shards) {
   return !publish.retain &&
          publish.topic.text().starts_with(std::string(mqtt::kDeadPrefix) + "rejected/") &&
@@ -190,7 +190,7 @@ ReasonCode PublishFlow::check(const SessionSlot& slot, const mqtt::Publish& publ
   if (publish.qos != Qos::kAtMostOnce && !may_be_known &&
       (needs_.settings.is_over_budget(needs_.probe.memory_bytes()) ||
        is_too_much_for_disk(publish) || cannot_be_retained(has_place)) &&
-      !frees_its_original(publish, needs_.settings.shards)) {
+      !(slot.session.is_connector && frees_its_original(publish, needs_.settings.shards))) {
     return ReasonCode::kQuotaExceeded;
   }
   if (publish.qos != Qos::kAtMostOnce && !may_be_known &&

@@ -5,7 +5,8 @@
 
 namespace godwit::mqtt {
 
-// No client may log in as this user or use such a client id.
+// The session of a connector has this user and such a client id. Neither name gives any right,
+// because a client may have it too (docs/adr/0055-reserved-names.md).
 inline constexpr std::string_view kConnectorUser = "$connector";
 inline constexpr std::string_view kConnectorPrefix = "$connector/";
 

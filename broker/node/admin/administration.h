@@ -30,6 +30,7 @@ class Administration {
                                            config.http.tokens_file.empty());
   }
   void look() { agent_.look(); }
+  [[nodiscard]] admin::Api& api() { return api_; }
 
  private:
   NodePeers* const peers_;  // It is null on a node that is alone.

@@ -6,8 +6,10 @@
 #include <utility>
 
 #include "base/os/clocks.h"
+#include "broker/config/files/warnings.h"
 #include "broker/front/connections/steering/steering.h"
 #include "broker/front/delivery/gateway_port.h"
+#include "broker/mqtt/text/connector_names.h"
 
 namespace godwit::node {
 namespace {
@@ -28,7 +30,7 @@ LiveAccess::LiveAccess(const config::Access& files, config::AccessConfig config,
 
 void LiveAccess::connect(std::vector<net::IoMailbox*> fronts) {
   fronts_ = std::move(fronts);
-  apply({});
+  apply({.rules = true});
 }
 
 void LiveAccess::set_files(const config::Access& files, const config::AccessConfig& config) {
@@ -46,6 +48,7 @@ void LiveAccess::set_files(const config::Access& files, const config::AccessConf
   files_ = state_of_files(files);
   config_ = config;
   apply({.users = true, .rules = !has_same_rules});
+  warn_of(*state()->policy);  // The authenticators may have changed.
 }
 
 void LiveAccess::stored(std::string_view key, std::string_view value) {
@@ -91,6 +94,16 @@ void LiveAccess::apply(Changes changes) {
   now->ignores_user_names = config::anonymous_of(config_, now->stored.users().size() > 0) ==
                             access::Anonymous::kEverybody;
   now->policy = changes.rules ? now->stored.rules_before(files_.policy) : before->policy;
+  if (changes.rules) {
+    warn_of(*now->policy);
+  }
+  const auto letters =
+      now->stored.reserves(mqtt::kDeadPrefix) ? access::DeadLetters::kInUse : presumed_;
+  if (letters != now->policy->dead_letters()) {
+    now->policy = now->policy->with(letters);
+  }
+  changes.rules =
+      changes.rules || now->policy->has_dead_letters() != before->policy->has_dead_letters();
   now->bans = changes.bans ? now->stored.bans() : before->bans;
   if (changes.users) {
     apply_users(*before, *now, names);
@@ -98,7 +111,7 @@ void LiveAccess::apply(Changes changes) {
   if (changes.rules && !is_incomplete_) {
     needs_.shards.post([policy = now->policy](auto& server) { server.set_policy(*policy); });
   }
-  if (changes.rules) {
+  if (changes.rules || now->policy != before->policy) {
     on_fronts({[policy = now->policy](front::Front& front, front::Turn& turn) {
       front.set_policy(*policy, turn);
     }});
@@ -177,6 +190,21 @@ void LiveAccess::set_incomplete(bool is_incomplete) {
     server.set_policy(*policy);
     server.use(logins, is_incomplete);
   });
+}
+
+void LiveAccess::presume(access::DeadLetters dead_letters) {
+  if (std::exchange(presumed_, dead_letters) != dead_letters) {
+    apply({});
+  }
+}
+
+void LiveAccess::warn_of(const access::Policy& policy) {
+  const auto former = std::exchange(warnings_, config::attribute_warnings(policy, config_));
+  for (const std::string& warning : warnings_) {
+    if (std::ranges::count(former, warning) == 0) {
+      needs_.ports.log.warn("rule_doubtful", {{"detail", warning}});
+    }
+  }
 }
 
 void LiveAccess::set_rates(const std::shared_ptr<const front::RatePlan>& rates) {

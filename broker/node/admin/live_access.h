@@ -43,6 +43,8 @@ class LiveAccess final : public front::OwnRecords {
   // While records may be missing, the shards led here queue every message and take no user for
   // gone. Otherwise they would drop what a missing rule allows, and the sessions of missing users.
   void set_incomplete(bool is_incomplete);
+  // Sets what holds at this node while no record reserves $dead/.
+  void presume(access::DeadLetters dead_letters);
   void set_rates(const std::shared_ptr<const front::RatePlan>& rates);
 
  private:
@@ -57,6 +59,7 @@ class LiveAccess final : public front::OwnRecords {
   void apply(Changes changes);
   void apply_users(const admin::AccessState& before, const admin::AccessState& now,
                    const PackedMap& names);
+  void warn_of(const access::Policy& policy);
   void on_fronts(const net::FrontCall& call);
   // Calls `then` on the service thread when each front has taken the mail that it has now.
   void after_fronts(std::function<void()> then);
@@ -67,6 +70,8 @@ class LiveAccess final : public front::OwnRecords {
   admin::AccessState files_;  // It has no records.
   std::shared_ptr<const access::Authenticators> of_file_ = needs_.logins.authenticators();
   bool is_incomplete_ = false;
+  access::DeadLetters presumed_ = files_.policy->dead_letters();
+  std::vector<std::string> warnings_;  // These were logged for the rules in force.
 
   mutable std::mutex mutex_;  // Guards the following fields.
   admin::StoredAccess records_;

@@ -52,6 +52,7 @@ void Connectors::look() {
     records_ = std::move(records);
     plan_ = plan_connectors(config_, records_->stored.connectors());
   }
+  letter_topics_.look(!plan_.empty() || has_letter_queue_);
   if (is_surveying_ || (plan_.empty() && slots_.empty() && needs_.clock.now() < idle_until_)) {
     return;
   }
@@ -60,8 +61,12 @@ void Connectors::look() {
   for (auto& [name, slot] : slots_) {
     slot.before_survey();
   }
-  needs_.shards.post([this](shard_server::ShardServer& server) {
-    needs_.service.post([this, survey = take_survey(server)] { follow(survey); });
+  std::vector<std::string> names;
+  for (const auto& [name, planned] : plan_) {
+    names.push_back(name);
+  }
+  needs_.shards.post([this, names](shard_server::ShardServer& server) {
+    needs_.service.post([this, survey = take_survey(server, names)] { follow(survey); });
   });
 }
 
@@ -71,6 +76,7 @@ void Connectors::follow(const Survey& survey) {
   if (is_stopped_) {
     return;
   }
+  has_letter_queue_ = has_letter_queue_ || survey.queues.contains(kLettersName);
   for (const auto& [name, planned] : plan_) {
     slots_.try_emplace(name, name, surroundings_);
   }
@@ -84,8 +90,8 @@ void Connectors::follow(const Survey& survey) {
 }
 
 ConnectorSlot::Facts Connectors::facts_of(const std::string& name, const Survey& survey) const {
-  const std::uint64_t hash = session::hash_of(shards_.placement_key, TenantId(),
-                                              std::string(mqtt::kConnectorPrefix) + name);
+  const std::string client_id = std::string(mqtt::kConnectorPrefix) + name;
+  const std::uint64_t hash = session::hash_of(shards_.placement_key, TenantId(), client_id);
   ConnectorSlot::Facts facts{
       .is_owner = survey.led.contains(ShardId(static_cast<std::uint16_t>(hash % shards_.count)))};
   if (const auto queue = survey.queues.find(name); queue != survey.queues.end()) {
@@ -96,6 +102,10 @@ ConnectorSlot::Facts Connectors::facts_of(const std::string& name, const Survey&
     if (!survey.has_level) {
       facts.planned->task.reset();
       facts.planned->problem = describe_lack(membership::Feature::kConnectors);
+    } else if (survey.taken.contains(name)) {
+      facts.obstacle = connector::describe_taken_id(client_id);
+    } else if (!facts.queue) {
+      facts.obstacle = letter_topics_.obstacle();
     }
   }
   return facts;

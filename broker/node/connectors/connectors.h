@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "broker/node/admin/live_access.h"
+#include "broker/node/connectors/letter_topics.h"
 #include "broker/node/connectors/slot.h"
 #include "broker/node/connectors/survey.h"
 
@@ -29,6 +30,7 @@ class Connectors final : public connector::Control {
     LiveAccess& access;
     net::ServiceThread& service;
     net::IoMailbox& front;
+    LetterTopics::Reserve reserve;
   };
   Connectors(const config::Config& config, const Needs& needs);
 
@@ -56,6 +58,9 @@ class Connectors final : public connector::Control {
   const front::ShardSettings shards_;
   const runner::Surroundings surroundings_;
   std::shared_ptr<const admin::AccessState> records_;  // The plan was made from these.
+  LetterTopics letter_topics_{{needs_.clock, needs_.shards.cluster(), needs_.access, needs_.service,
+                               needs_.reserve, [this] { look(); }}};
+  bool has_letter_queue_ = needs_.shards.has_letter_queue();
   bool is_started_ = false;
   bool is_surveying_ = false;
   Instant idle_until_;

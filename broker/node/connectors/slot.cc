@@ -5,8 +5,9 @@
 namespace godwit::node {
 
 const runner::Task* ConnectorSlot::task() const {
-  return facts_.is_owner && facts_.planned && facts_.planned->task ? &*facts_.planned->task
-                                                                   : nullptr;
+  return facts_.is_owner && !facts_.obstacle && facts_.planned && facts_.planned->task
+             ? &*facts_.planned->task
+             : nullptr;
 }
 
 void ConnectorSlot::follow(Facts facts, const std::function<void()>& ended) {
@@ -80,6 +81,9 @@ connector::Status ConnectorSlot::status() const {
   } else if (!facts_.planned->task) {
     status.state = "blocked";
     status.last_error = facts_.planned->problem;
+  } else if (facts_.obstacle) {
+    status.state = facts_.obstacle->empty() ? "starting" : "blocked";
+    status.last_error = *facts_.obstacle;
   }
   return status;
 }
@@ -87,7 +91,8 @@ connector::Status ConnectorSlot::status() const {
 void ConnectorSlot::raise_alarm() {
   std::string alarm;
   if (const connector::Status now = status(); name_ == kLettersName) {
-    alarm = now.missing > 0 ? "dead letters are lost, because their queue was full" : "";
+    alarm = now.missing > 0 ? "dead letters are lost, because their queue was full"
+                            : facts_.obstacle.value_or("");
   } else if (!runner_ && task() == nullptr && !is_unused()) {
     alarm = now.last_error;
   } else if (now.missing > 0) {

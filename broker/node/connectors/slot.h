@@ -18,6 +18,9 @@ class ConnectorSlot {
     std::optional<Planned> planned;
     bool is_owner = false;
     std::optional<connector::QueueCounts> queue;  // Only the owner sees the session.
+    // The connector lacks one of its names. The text says why, and is empty while that is looked
+    // up.
+    std::optional<std::string> obstacle = {};
   };
 
   ConnectorSlot(std::string name, const runner::Surroundings& node)

@@ -23,7 +23,7 @@ connector::QueueCounts counts_of(const shard::DurableSession& session, shard::Sh
 
 }  // namespace
 
-Survey take_survey(shard_server::ShardServer& server) {
+Survey take_survey(shard_server::ShardServer& server, std::span<const std::string> planned) {
   const shard_server::LocalShards& shards = server.shards();
   Survey survey{.has_level = shards.identity().may_store(membership::Feature::kConnectors)};
   for (const shard_server::LocalShard& local : shards) {
@@ -32,8 +32,15 @@ Survey take_survey(shard_server::ShardServer& server) {
     }
     survey.led.insert(local.id);
     shard::Shard& shard = local.replica->shard();
+    for (const std::string& name : planned) {
+      const auto* holder =
+          shard.sessions().find(TenantId(), std::string(mqtt::kConnectorPrefix) + name);
+      if (holder != nullptr && !holder->is_connector()) {
+        survey.taken.insert(name);
+      }
+    }
     for (const shard::DurableSession* session : shard.sessions().connectors()) {
-      if (session->row.client_id.starts_with(mqtt::kConnectorPrefix)) {
+      if (session->is_connector() && session->row.client_id.starts_with(mqtt::kConnectorPrefix)) {
         survey.queues.emplace(session->row.client_id.substr(mqtt::kConnectorPrefix.size()),
                               counts_of(*session, shard, local.replica->clock().at(shards.now())));
       }

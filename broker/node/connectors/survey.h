@@ -4,6 +4,7 @@
 #include <functional>
 #include <map>
 #include <set>
+#include <span>
 #include <string>
 
 #include "base/ids.h"
@@ -19,9 +20,11 @@ struct Survey {
   bool has_level = false;  // The feature level allows connectors.
   std::set<ShardId> led;
   std::map<std::string, connector::QueueCounts, std::less<>> queues;  // The key is the name.
+  std::set<std::string> taken;  // A client has the client id of these planned connectors.
 };
 
 // Thread: the shard server's.
-[[nodiscard]] Survey take_survey(shard_server::ShardServer& server);
+[[nodiscard]] Survey take_survey(shard_server::ShardServer& server,
+                                 std::span<const std::string> planned);
 
 }  // namespace godwit::node

@@ -1,8 +1,6 @@
 // These functions of NodeShards raise the feature level of a cluster, or of a node that is alone.
 #include <algorithm>
-#include <cstdlib>
 
-#include "base/os/exit_code.h"
 #include "broker/node/shards/node_shards.h"
 #include "cluster/membership/contacts/rise.h"
 
@@ -45,19 +43,12 @@ admin::LevelRise NodeShards::raise_level(std::uint32_t target) {
   }
   const std::uint32_t level = shard_server_.shards().identity().level;
   if (level < target) {
-    mark_store(target);
+    mark_or_exit(*store_.on_disk(), target, log_);
     shard_server_.shards().raise_level(target);
     cluster_.reach_level(target);
     membership_log_.level_raised(target);
   }
   return {.level = level, .has_begun = true, .is_done = level >= target};
-}
-
-void NodeShards::mark_store(std::uint32_t level) {
-  if (const auto marked = store_.on_disk()->mark(level); !marked) {
-    log_.error("disk_failed", {{"what", marked.error().text}});
-    std::_Exit(os::kExitDisk);
-  }
 }
 
 }  // namespace godwit::node

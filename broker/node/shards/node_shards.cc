@@ -12,6 +12,7 @@
 
 #include "base/os/exit_code.h"
 #include "broker/config/sources/sizing.h"
+#include "broker/mqtt/text/connector_names.h"
 #include "broker/shard_server/driver_options.h"
 #include "broker/shard_server/payloads/whole_records.h"
 
@@ -121,6 +122,16 @@ NodeShards::NodeShards(ShardStore& store, const config::Config& config, const Lo
 }
 
 NodeShards::~NodeShards() = default;
+
+bool NodeShards::has_letter_queue() {
+  bool is_found = false;
+  for (const shard_server::LocalShard& local : shard_server_.shards()) {
+    const auto* session =
+        local.replica->shard().sessions().find(TenantId(), mqtt::kDeadLetterSession);
+    is_found = is_found || (session != nullptr && session->is_connector());
+  }
+  return is_found;
+}
 
 Result<std::unique_ptr<NodeShards>, Problems> NodeShards::load(ShardStore& store,
                                                                const config::Config& config,

@@ -98,6 +98,8 @@ class NodeShards final : private CommitReceiver,
   // `announce_delay` sends a delay note, so that no node considers it dead.
   [[nodiscard]] LeaderWatch& watch() { return watch_; }
   void announce_delay();
+  // Returns whether a replica here has the queue of dead letters. Call it before the threads start.
+  [[nodiscard]] bool has_letter_queue();
   // See admin::Host::raise_level. Thread: the shard server's.
   [[nodiscard]] admin::LevelRise raise_level(std::uint32_t target);
 
@@ -138,8 +140,6 @@ class NodeShards final : private CommitReceiver,
   // Acts on the record that this node has stored. It ends the process of a replaced node.
   void follow(const shard_server::Acquaintances& known);
   void follow_on_disk(const membership::Record& record);
-  // Marks the store with a feature level, or ends the process.
-  void mark_store(std::uint32_t level);
 
   [[noreturn]] void fail_with(const std::string& text) const;
 

@@ -318,7 +318,7 @@ class NodeShards::Here final : public front::ShardPort {
 
 void NodeShards::write(std::vector<replica::CommitWork> work) {
   if (const std::uint32_t level = shard_server_.members().level_to_mark(); level != 0) {
-    mark_store(level);
+    mark_or_exit(*store_.on_disk(), level, log_);
   }
   if (commit_thread_) {
     commit_thread_->post(std::move(work));
@@ -337,10 +337,7 @@ void NodeShards::send(shard_server::ToPeers to_peers) {
 }
 
 void NodeShards::follow_on_disk(const membership::Record& record) {
-  if (const auto marked = store_.on_disk()->mark_format(record); !marked) {
-    log_.error("disk_failed", {{"what", marked.error().text}});
-    std::_Exit(os::kExitDisk);
-  }
+  mark_or_exit(*store_.on_disk(), level_needed_by(record), log_);
   if (record.is_replaced()) {
     log_.error("store_is_replaced",
                {{"detail", replaced_text(store_.on_disk()->directory()).text}});

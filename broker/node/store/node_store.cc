@@ -3,11 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <iterator>
 #include <string>
 #include <string_view>
 #include <utility>
 
+#include "base/os/exit_code.h"
 #include "broker/access/crypto/kernel_random.h"
 #include "broker/node/store/peer_disks.h"
 #include "broker/node/store/stored_shards.h"
@@ -292,7 +294,7 @@ Result<void, Problems> NodeStore::load_member() {
   if (!found) {
     return fail(Problems{misfit_text(found.error(), plan_, path_)});
   }
-  if (auto marked = mark_format(found->record); !marked) {
+  if (auto marked = mark(level_needed_by(found->record)); !marked) {
     return fail(Problems{std::move(marked.error())});
   }
   sync_and_keep_end();
@@ -309,8 +311,8 @@ Result<void, Problems> NodeStore::check_files() const {
   return {};
 }
 
-Result<void> NodeStore::mark_format(const membership::Record& record) {
-  return mark(std::max(record.state ? record.state->level() : 0, record.promised_level));
+std::uint32_t level_needed_by(const membership::Record& record) {
+  return std::max(record.state ? record.state->level() : 0, record.promised_level);
 }
 
 Result<void> NodeStore::mark(std::uint32_t level) { return directory_.raise_format(level); }
@@ -417,6 +419,13 @@ void NodeStore::hold_ballast() {
   }
   if (const auto held = directory_.ballast().restore(*space); !held) {
     ground_->log.warn("ballast_failed", {{"what", held.error().text}});
+  }
+}
+
+void mark_or_exit(NodeStore& store, std::uint32_t level, const Log& log) {
+  if (const auto marked = store.mark(level); !marked) {
+    log.error("disk_failed", {{"what", marked.error().text}});
+    std::_Exit(os::kExitDisk);
   }
 }
 

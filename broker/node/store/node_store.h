@@ -54,9 +54,6 @@ class NodeStore final : public ShardStore, public EndKeeper {
   // Reads all files of the rows, and fails if one is damaged. Such a file would end the process
   // sooner or later, even after the shard that it belongs to was copied anew.
   [[nodiscard]] Result<void, Problems> check_files() const;
-  // Keeps earlier versions from opening a store whose cluster has changed since it was founded.
-  // Thread: the shard server's.
-  [[nodiscard]] Result<void> mark_format(const membership::Record& record);
   // Gives the store at least the format of this feature level. Thread: the shard server's.
   [[nodiscard]] Result<void> mark(std::uint32_t level);
   [[nodiscard]] const config::ClusterPlan& plan() const override { return plan_; }
@@ -129,5 +126,10 @@ class NodeStore final : public ShardStore, public EndKeeper {
   bool cluster_is_full_ = false;
   std::atomic<bool> space_is_low_{false};
 };
+
+// No version below this feature level may open a store with the record.
+[[nodiscard]] std::uint32_t level_needed_by(const membership::Record& record);
+// Marks the store with a feature level, or ends the process.
+void mark_or_exit(NodeStore& store, std::uint32_t level, const Log& log);
 
 }  // namespace godwit::node

@@ -175,6 +175,7 @@ void Shard::connect(DurableSession& session, const records::Open& open) {
   session.row.session_present = session.row.epoch != Epoch();  // A new session has no epoch.
   raise_epoch(session);
   session.row.user_name = open.user_name;
+  session.row.is_counted = open.choices.is_counted;
   set_login(session, open.login, sessions_.grants(), *effects_);
   // The values are ordered: "yes" replaces "no", and both replace "unknown".
   session.row.by_certificate = std::max(session.row.by_certificate, open.by_certificate);
@@ -194,7 +195,6 @@ void Shard::connect(DurableSession& session, const records::Open& open) {
       open.choices.takes_nothing ? std::uint16_t{0} : open.receive_maximum;
   session.row.queue_messages_max = open.queue_messages_max;
   session.row.queue_bytes_max = open.queue_bytes_max;
-  session.row.is_counted = open.choices.is_counted;
   session.row.refuses = open.choices.refuses;
   session.row.dead_letters = open.choices.dead_letters;
   review_fullness(session, sessions_, *effects_);

@@ -224,7 +224,8 @@ void SessionDelivery::purge(DurableSession& session, const records::Purge& purge
     }
     drop(session, pop(session)->message, "cleared");
     // A dead letter was counted when it was made, and may just have been given back.
-    effects_->dropped.cleared += session.row.client_id == mqtt::kDeadLetterSession ? 0 : 1;
+    effects_->dropped.cleared +=
+        session.is_connector() && session.row.client_id == mqtt::kDeadLetterSession ? 0 : 1;
   }
   if (session.deliverable()) {
     fill(session);

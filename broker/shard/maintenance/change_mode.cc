@@ -22,10 +22,10 @@ records::Entry last_entry(const Shard& shard, const ModeChange& change) {
 records::Entry new_lives_entry(Shard& shard) {
   records::Entry entry;
   for (const DurableSession* session : shard.sessions().connectors()) {
-    for (records::Subscribe::One& one : shard.sessions().subscriptions(*session)) {
+    for (const records::Subscribe::One& one : shard.sessions().subscriptions(*session)) {
       if (one.filter.starts_with("$connector/life/")) {
-        entry.commands.emplace_back(
-            records::Unsubscribe{{session->number, session->row.epoch}, {std::move(one.filter)}});
+        entry.commands.emplace_back(records::Unsubscribe{{session->number, session->row.epoch},
+                                                         std::vector(1, one.filter)});
       }
     }
   }

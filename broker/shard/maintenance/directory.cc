@@ -140,6 +140,59 @@ Result<Bytes> Directory::piece_of(const records::PayloadRef& ref, std::uint32_t 
   return read_piece(shard_.reader_.rows(), ref, piece);
 }
 
+std::optional<std::string> Directory::find_below(std::string_view prefix, std::uint32_t from,
+                                                 std::uint32_t end) {
+  std::optional<std::string> found;
+  const auto note_will = [&](std::string_view record, const std::string& client_id) {
+    BigEndianReader reader(as_bytes(record));
+    if (const auto will = records::take_record(reader);
+        will && will->topic.text().starts_with(prefix)) {
+      found = "the will of the client " + client_id;
+    }
+  };
+  if (from == 0) {
+    shard_.wills().for_each_unpublished([&](auto /*number*/, const records::DueWillRow& will) {
+      note_will(will.message, will.client_id);
+    });
+  }
+  for (; from < end && !found; ++from) {
+    shown_ = shard_.sessions_.by_slot_[from];
+    if (shown_ == nullptr || shown_->row.ended || shown_->is_connector()) {
+      continue;
+    }
+    const records::SessionRow& row = shown_->row;
+    if (queues_below(prefix)) {
+      found = is_of_group(row.client_id) ? "the queue of a shared subscription"
+                                         : "the queue of the client " + row.client_id;
+    } else if (row.will) {
+      note_will(row.will->will.message, row.client_id);
+    }
+  }
+  return found;
+}
+
+bool Directory::queues_below(std::string_view prefix) const {
+  constexpr std::size_t kReadMax = 1'000;
+  const auto is_below = [&](const session::QueuedFacts& one) {
+    return one.message && one.message->topic.starts_with(prefix);
+  };
+  const auto brings_such = [&](const session::SubscriptionFacts& one) {
+    return mqtt::TopicFilter::from_checked(one.filter).pattern().starts_with(prefix);
+  };
+  if (shown_->queue.empty() && shown_->window.size() == 0) {
+    return false;
+  }
+  // A group has one filter, so its first message speaks for all.
+  if (is_of_group(shown_->row.client_id)) {
+    return std::ranges::any_of(messages(1, 0), is_below);
+  }
+  // A queue that is too long to be read may have such a message.
+  return std::ranges::any_of(subscriptions(), brings_such) &&
+         (shown_->queue.size() + shown_->window.size() > kReadMax ||
+          shown_->row.queued_bytes + shown_->window_bytes > kShownBodyBytesMax ||
+          std::ranges::any_of(messages(kReadMax, 0), is_below));
+}
+
 // --- one session ---------------------------------------------------------------------------------
 
 session::QueueFacts Directory::queue() const {
@@ -164,7 +217,8 @@ session::SessionFacts Directory::facts() const {
                               .queue = queue(),
                               .authenticator = session::authenticator_of(row.login.grant),
                               .grant = row.login.grant,
-                              .login_end_milliseconds = row.login.end_milliseconds};
+                              .login_end_milliseconds = row.login.end_milliseconds,
+                              .is_connector = shown_->is_connector()};
   const auto& attachments = shard_.lanes().attachments();
   if (const auto owner = attachments.find(row.attachment); owner != attachments.end()) {
     facts.node_id = owner->second.node.value();

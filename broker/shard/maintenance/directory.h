@@ -35,8 +35,12 @@ class Directory final : public session::SessionDirectory, private session::Sessi
   [[nodiscard]] bool copy_queued(const DurableSession& session, records::QueueSequence from,
                                  std::size_t count, std::vector<QueuedRecord>& to);
   [[nodiscard]] Result<Bytes> piece_of(const records::PayloadRef& ref, std::uint32_t piece) const;
+  // Describes a will or queued message below the prefix that a session of these slots has.
+  [[nodiscard]] std::optional<std::string> find_below(std::string_view prefix, std::uint32_t from,
+                                                      std::uint32_t end);
 
  private:
+  [[nodiscard]] bool queues_below(std::string_view prefix) const;
   [[nodiscard]] const SessionView* show(const DurableSession* session);
 
   [[nodiscard]] std::string_view client_id() const override { return shown_->row.client_id; }

@@ -43,6 +43,11 @@ template <class Owning>
          (!open.login.grant.empty() && owner.login.grant.empty() && owner.by_certificate != true);
 }
 
+// No front asks for a counted session of this user on behalf of a client.
+[[nodiscard]] inline bool is_of_connector(const records::Open& open) {
+  return open.choices.is_counted && open.user_name == mqtt::kConnectorUser;
+}
+
 struct DurableSession {
   records::SessionNumber number;
   records::SessionRow row;

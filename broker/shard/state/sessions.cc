@@ -189,7 +189,7 @@ DurableSession& Sessions::add(std::unique_ptr<DurableSession> session) {
     connected_ += session->connected() && !is_of_group(session->row.client_id) ? 1 : 0;
     id_bytes_ += session->row.client_id.size();
     grants_.hold(session->row.login.grant);
-    if (session->row.user_name == mqtt::kConnectorUser) {
+    if (session->is_connector()) {
       connectors_.push_back(session.get());
     }
   }
@@ -234,8 +234,7 @@ void Sessions::attach(DurableSession& session, records::Attachment attachment) {
   session.row.attachment = attachment;
   if (session.connected()) {
     by_owner_.emplace(attachment, session.number);
-    if (session.row.user_name == mqtt::kConnectorUser &&
-        std::ranges::count(connectors_, &session) == 0) {
+    if (session.is_connector() && std::ranges::count(connectors_, &session) == 0) {
       connectors_.push_back(&session);
     }
   }

@@ -84,7 +84,7 @@ void Leadership::open(Request request, NodeId asker, bool has_lease, Answers& an
   // P-17: a new user does not resume the session of an earlier one with the same name.
   if (there != nullptr && command.namesake_until != records::Epoch() &&
       there->row.epoch <= command.namesake_until && there->row.by_certificate != true &&
-      command.login.grant.empty() && command.user_name != mqtt::kConnectorUser) {
+      command.login.grant.empty() && !there->is_connector()) {
     command.clean_start = true;
   }
   command.gone_user_name = registrar_.gone_user_of(command, there);

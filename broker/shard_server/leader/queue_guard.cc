@@ -86,7 +86,7 @@ void QueueGuard::look_at_filters(const shard::DurableSession& session,
 void QueueGuard::look_at(const shard::DurableSession& session, std::string_view filter) {
   const auto parsed = mqtt::TopicFilter::from_checked(filter);
   // A shared group skips members that may not see a message.
-  if (parsed.is_shared() || restricted_.contains(session.number)) {
+  if (parsed.is_shared() || session.is_connector() || restricted_.contains(session.number)) {
     return;
   }
   access::Principal principal{session.row.tenant, session.row.user_name, session.row.login.grant};

@@ -36,6 +36,10 @@ bool is_open(const Open& open, const shard::DurableSession& there) {
 std::optional<records::SessionEvent> Registrar::answer_of(const Open& open,
                                                           const shard::DurableSession* there,
                                                           NodeId asker, bool has_lease) {
+  // P-17: a connector and a client never take each other's session, whatever their users are.
+  if (there != nullptr && there->is_connector() != shard::is_of_connector(open)) {
+    return records::OpenRefused{open.attachment, open.connection, OpenRefusal::kNotAuthorized};
+  }
   // A pending will of this client must come first, so its Open goes through the log (P-22).
   if (is_clean(open) && there == nullptr && open.registered == Epoch() &&
       !opening_.contains(open.client_hash) &&

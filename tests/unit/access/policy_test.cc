@@ -290,8 +290,16 @@ TEST(DeadLetterRules, a_reader_needs_both_topics_and_only_a_connector_writes) {
   EXPECT_EQ(access("allow everyone any #", ada, "$dead/#"), FilterAccess::kNone);
   EXPECT_FALSE(may(*Policy::allow_all(), ada, Action::kPublish, "$dead/expired/open/1"));
   const Principal connector{TenantId{}, "$connector"};
-  EXPECT_TRUE(may_publish("deny everyone any $dead/#", {connector, "c"}, "$dead/rejected/t"));
-  EXPECT_EQ(access("deny everyone any #", {connector, "c"}, "#"), FilterAccess::kAll);
+  EXPECT_TRUE(may_publish("deny everyone any $dead/#", {connector, "c", true}, "$dead/rejected/t"));
+  EXPECT_EQ(access("deny everyone any #", {connector, "c", true}, "#"), FilterAccess::kAll);
+  EXPECT_EQ(access("deny everyone any #", {connector, "$connector/c"}, "#"), FilterAccess::kNone);
+}
+
+TEST(DeadLetterRules, the_topics_are_like_any_others_where_letters_are_not_in_use) {
+  const auto policy = parsed("allow everyone any $dead/a/#")->with(DeadLetters::kUnused);
+  EXPECT_TRUE(may(*policy, {kAda, "a"}, Action::kPublish, "$dead/a/b"));
+  EXPECT_TRUE(may(*policy, {kAda, "a"}, Action::kSubscribe, "$dead/a/b"));
+  EXPECT_FALSE(may(*policy, {kAda, "a"}, Action::kPublish, "$dead/b"));
 }
 
 }  // namespace

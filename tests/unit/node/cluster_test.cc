@@ -190,7 +190,7 @@ TEST_F(ClusterStore, gets_the_second_format_once_its_state_is_past_the_first) {
   {
     const auto store = open_as(1);
     membership::Record record = store->member().record;
-    ASSERT_TRUE(store->mark_format(record));
+    ASSERT_TRUE(store->mark(level_needed_by(record)));
     EXPECT_EQ(store->identity().format, storage::rocks::kFirstFormat);
     // The process ends between the write of the record and that of FORMAT.
     ++record.state.value().version;

@@ -130,9 +130,9 @@ TEST_F(Directory, of_others_is_refused) {
 
 TEST_F(Directory, of_another_version_is_refused) {
   found();
-  const std::string text = "godwit store\nversion 4\nsomething new\n";
+  const std::string text = "godwit store\nversion 5\nsomething new\n";
   set_content(file("FORMAT"), text + fmt::format("crc32c {:08x}\n", crc32c(as_bytes(text))));
-  EXPECT_THAT(error_of_open(), AllOf(HasSubstr("format version 4"), HasSubstr("versions up to 3")));
+  EXPECT_THAT(error_of_open(), AllOf(HasSubstr("format version 5"), HasSubstr("versions up to 4")));
 }
 
 TEST_F(Directory, keeps_its_ids_when_its_format_is_raised_and_never_lowers_that) {

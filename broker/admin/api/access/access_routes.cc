@@ -9,7 +9,7 @@
 #include "broker/admin/agent/scans.h"
 #include "broker/admin/api/access/records.h"
 #include "broker/admin/api/arguments.h"
-#include "broker/mqtt/text/connector_names.h"
+#include "broker/admin/api/routes/lookup.h"
 
 namespace godwit::admin {
 
@@ -133,9 +133,10 @@ template <bool IsSet>
 Outcome<Done> change_ban(const Call& call) {
   const std::string kind = call.text("kind");
   std::string name = call.text("name");
-  if (IsSet &&
-      (kind == "user" ? name == mqtt::kConnectorUser : name.starts_with(mqtt::kConnectorPrefix))) {
-    return reserved_for_connectors();
+  if (IsSet && kind == "client") {
+    if (const auto allowed = require_no_connector(call, name); !allowed) {
+      return fail(allowed.error());
+    }
   }
   Ability needed = kind == "user" ? Ability::kUserNames : Ability::kNone;
   if (kind == "address") {

@@ -56,10 +56,6 @@ Outcome<void> check_room(const Call& call, std::string_view kind, std::size_t co
   return {};
 }
 
-tl::unexpected<Problem> reserved_for_connectors() {
-  return problem(kRefused, "This name belongs to the connectors. `connectors pause` stops one.");
-}
-
 Done confirm_record(const Call& call, const Publication& record, Success success) {
   std::string message = std::move(success.message);
   const Ability needed = success.needed;

@@ -20,8 +20,6 @@ struct Success {
   Ability needed = Ability::kNone;
 };
 
-[[nodiscard]] tl::unexpected<Problem> reserved_for_connectors();
-
 // Returns how many more records of this kind its bound allows.
 [[nodiscard]] std::size_t room_for(const StoredAccess& stored, std::string_view kind);
 [[nodiscard]] Outcome<void> check_room(const Call& call, std::string_view kind, std::size_t count);

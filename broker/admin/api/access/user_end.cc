@@ -63,6 +63,10 @@ class UserEnd {
     if (!remains) {
       return fail(remains.error());
     }
+    if (user_ == mqtt::kConnectorUser && !remains->spares_connectors) {
+      return problem(kUnavailable, "Upgrade node " + shards_.source() +
+                                       " first. It cannot tell this user from the connectors.");
+    }
     if (call_.host().access()->has_user(user_)) {
       return {};  // Another operator has added the user meanwhile.
     }

@@ -9,7 +9,6 @@
 #include "broker/access/passwords/password_line.h"
 #include "broker/admin/api/access/records.h"
 #include "broker/admin/api/access/user_end.h"
-#include "broker/mqtt/text/connector_names.h"
 #include "broker/mqtt/text/utf8.h"
 
 namespace godwit::admin {
@@ -45,9 +44,6 @@ Outcome<std::vector<AccessRecord>> read_user_batch(std::string_view text) {
           fmt::format(
               "Line {} of `users` is no NAME:HASH with a valid name and hash, or repeats a name.",
               lines.number()));
-    }
-    if (name == mqtt::kConnectorUser) {
-      return reserved_for_connectors();
     }
     users.push_back({std::string(name), std::string(hash)});
   }

@@ -4,7 +4,6 @@
 
 #include "broker/admin/api/access/records.h"
 #include "broker/admin/api/access/user_end.h"
-#include "broker/mqtt/text/connector_names.h"
 
 namespace godwit::admin {
 
@@ -65,9 +64,6 @@ Outcome<Done> change_user(const Call& call, const std::string& name,
                           const std::optional<std::string>& hash, std::string message) {
   if (hash && !hash->empty() && !access::PasswordFile::valid_user_name(name)) {
     return problem(kInvalid, "A user name has 1 to 256 bytes, without `:` and control characters.");
-  }
-  if (name == mqtt::kConnectorUser) {
-    return reserved_for_connectors();
   }
   if (call.host().access()->stored.users().find(name) == "") {
     if (auto ended = end_sessions_of(call, name); !ended) {

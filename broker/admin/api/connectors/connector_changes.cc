@@ -4,8 +4,10 @@
 
 #include <algorithm>
 
+#include "broker/admin/api/connectors/reservation.h"
 #include "broker/admin/api/connectors/survey.h"
 #include "broker/admin/api/masked_urls.h"
+#include "broker/admin/api/routes/lookup.h"
 #include "broker/admin/api/routes/publishing.h"
 #include "broker/mqtt/text/connector_names.h"
 
@@ -34,8 +36,8 @@ Outcome<void> store_connector_record(const Call& call, std::string_view kind,
                        .retain = true}});
 }
 
-// Returns the text to store.
-Outcome<std::string> checked_definition(const Call& call) {
+// Reserves the names that the connector needs, and returns the text to store.
+Outcome<std::string> prepare_definition(const Call& call) {
   const connector::Control* control = call.host().connectors();
   if (control == nullptr) {
     return problem(kRefused, "This node runs no connectors.");
@@ -59,7 +61,7 @@ Outcome<std::string> checked_definition(const Call& call) {
     return problem(
         kRefused, fmt::format("{} connectors are stored. Remove one first.", kStoredConnectorsMax));
   }
-  return *std::move(definition);
+  return after(reserve_for_connector(call, call.text("name")), *definition);
 }
 
 Outcome<Sighting> find_defined_connector(const Call& call) {
@@ -150,6 +152,9 @@ Outcome<void> end_connector_session(const Call& call, const std::string& id, con
 Outcome<std::uint64_t> discard_backlog(const Call& call) {
   const std::string name = call.text("name");
   const std::string id = session_of_connector(name);
+  if (const auto holder = addressee_of(call, id); holder && holder->is_client) {
+    return 0U;
+  }
   const Instant until = call.host().now() + kChangeTime;
   ShardReader shards(call);
   // The epoch is read before the check for a definition, so a later definition has a later one.
@@ -199,7 +204,7 @@ Outcome<void> check_removal(const Call& call) {
 
 Outcome<Done> set_connector(const Call& call) {
   const auto allowed = call.require(membership::Feature::kConnectors);
-  const auto definition = allowed ? checked_definition(call) : fail(allowed.error());
+  const auto definition = allowed ? prepare_definition(call) : fail(allowed.error());
   const auto stored = definition ? store_connector_record(call, kConnectorRecord, *definition)
                                  : fail(definition.error());
   if (!stored) {

@@ -49,8 +49,7 @@ Outcome<LetterQueue::Slice> LetterQueue::read(std::uint64_t from) const {
   bool is_read = true;
   const auto visited = call_.visits().shard(shard_, [&](const ReplicaView& view) {
     const auto* session = view.shard->sessions().find(TenantId(), mqtt::kDeadLetterSession);
-    // A client of an earlier version may have this id. Only feature level 3 counts a session.
-    if (session != nullptr && session->row.is_counted) {
+    if (session != nullptr && session->is_connector()) {
       slice = {{session->number, session->row.epoch},
                session->queue.size(),
                session->row.next_sequence.value(),

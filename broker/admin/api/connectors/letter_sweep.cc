@@ -95,8 +95,8 @@ class LetterSweep {
     }
     // The rules may have changed, or the client id may be another user's by now.
     const access::Principal principal{TenantId(), to.user, grant_from_text(to.grant)};
-    if (to.user != mqtt::kConnectorUser &&
-        !access_->policy->authorize({principal, letter.session}, access::Action::kSubscribe,
+    if (!access_->policy->authorize({principal, letter.session, to.is_connector()},
+                                    access::Action::kSubscribe,
                                     mqtt::TopicName::from_checked(letter.topic))) {
       return &state_.not_authorized;
     }

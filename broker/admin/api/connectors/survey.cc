@@ -67,6 +67,13 @@ Outcome<std::optional<session::QueueFacts>> queue_of_connector(const Call& call,
                                                                ShardReader& shards,
                                                                const std::string& name) {
   const std::string id = session_of_connector(name);
+  const auto holder = shards.ask(call.visits().shard_of(id).value(), AddresseeQuestion{id});
+  if (!holder) {
+    return fail(holder.error());
+  }
+  if (!holder->is_connector()) {
+    return std::nullopt;
+  }
   const auto holding =
       shards.ask(call.visits().shard_of(id).value(), HoldingQuestion{{.client_id = id}});
   if (!holding) {

@@ -1,7 +1,6 @@
 // These routes show and change one client.
 #include "broker/admin/api/routes/lookup.h"
 #include "broker/admin/api/routes/session_change.h"
-#include "broker/mqtt/text/connector_names.h"
 
 namespace godwit::admin {
 
@@ -81,10 +80,10 @@ Outcome<QueueContents> show_queue(const Call& call) {
 template <front::Steering::Act Which>
 Outcome<Done> act_on_client(const Call& call) {
   const std::string id = call.text("client_id");
-  if (Which != front::Steering::Act::kDisconnect && id.starts_with(mqtt::kConnectorPrefix)) {
-    return problem(kRefused,
-                   "This session belongs to the connectors. Only `connectors remove` discards a "
-                   "backlog, and only `dead clear` the dead letters.");
+  if (Which != front::Steering::Act::kDisconnect) {
+    if (const auto allowed = require_no_connector(call, id); !allowed) {
+      return fail(allowed.error());
+    }
   }
   return change_session(call, Which, id);
 }

@@ -49,4 +49,23 @@ tl::unexpected<Problem> no_such_client(const std::vector<Missing>& missing) {
                  "The client is not found, but a part is missing." + sentences_about(missing));
 }
 
+Outcome<Addressee> addressee_of(const Call& call, const std::string& client_id) {
+  if (!call.has_caught_up() && !call.visits().catch_up(call.host().now() + kAnswerTime)) {
+    return problem(kUnavailable, "Nothing is changed. This node may be behind the cluster.");
+  }
+  return ShardReader(call, true)
+      .ask(call.visits().shard_of(client_id).value(), AddresseeQuestion{client_id});
+}
+
+Outcome<void> require_no_connector(const Call& call, const std::string& client_id) {
+  const auto holder =
+      client_id.starts_with(mqtt::kConnectorPrefix) ? addressee_of(call, client_id) : Addressee();
+  if (holder && holder->is_connector()) {
+    return problem(kRefused,
+                   "This session belongs to the connectors. `connectors pause` stops one, "
+                   "`connectors remove` discards its backlog, and `dead clear` the dead letters.");
+  }
+  return holder ? Outcome<void>() : fail(holder.error());
+}
+
 }  // namespace godwit::admin

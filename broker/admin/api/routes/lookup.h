@@ -5,6 +5,7 @@
 #include <optional>
 #include <vector>
 
+#include "broker/admin/agent/shard_questions.h"
 #include "broker/admin/api/call.h"
 
 namespace godwit::admin {
@@ -32,5 +33,10 @@ struct Lookup {
 
 // Returns kNotFound, or kUnavailable if a missing node may have the client.
 [[nodiscard]] tl::unexpected<Problem> no_such_client(const std::vector<Missing>& missing);
+
+// Reads the stored session with this client id, as it is after all that was acknowledged.
+[[nodiscard]] Outcome<Addressee> addressee_of(const Call& call, const std::string& client_id);
+// Refuses the client id of a connector's session.
+[[nodiscard]] Outcome<void> require_no_connector(const Call& call, const std::string& client_id);
 
 }  // namespace godwit::admin

@@ -152,7 +152,8 @@ session::SessionFacts Directory::facts() const {
           .queue = queue(),
           .authenticator = session::authenticator_of(session.principal.grant),
           .grant = session.principal.grant,
-          .login_end_milliseconds = login_end_of(*shown_->connection).milliseconds_since_1970};
+          .login_end_milliseconds = login_end_of(*shown_->connection).milliseconds_since_1970,
+          .is_connector = shown_->session.is_connector};
 }
 
 std::optional<session::ConnectionFacts> Directory::connection() const {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/encoding/split.h"
+#include "broker/login/checks.h"
 #include "broker/login/claims.h"
 #include "broker/login/kinds/jwt/token.h"
 
@@ -102,15 +103,10 @@ const json& find_claim(const json& claims, std::string_view name) {
   return *value;
 }
 
-std::pair<std::string_view, std::string_view> name_and_claim(std::string_view entry) {
-  const std::string_view name = entry.substr(0, entry.find('='));
-  return {name, name == entry ? entry : entry.substr(name.size() + 1)};
-}
-
 Result<void> read_terms(const json& claims, const login::Definition& definition,
                         access::GrantTerms& terms) {
   for (const std::string_view entry : definition.attribute_claims) {
-    const auto [name, claim] = name_and_claim(entry);
+    const auto [name, claim] = login::name_and_claim(entry);
     if (auto read = login::read_attribute(name, find_claim(claims, claim), claim, terms); !read) {
       return read;
     }
@@ -153,7 +149,7 @@ Result<void> check_attribute_claims(const login::Definition& definition) {
   }
   std::set<std::string_view> names;
   for (const std::string& entry : definition.attribute_claims) {
-    const auto [name, claim] = name_and_claim(entry);
+    const auto [name, claim] = login::name_and_claim(entry);
     if (!access::is_attribute_name(name) || claim.empty() || !names.insert(name).second) {
       return fail(Error{
           "attribute_claims: write \"" + entry +
