@@ -223,6 +223,8 @@ def attack(plan: Plan, programs: Programs, folder: pathlib.Path) -> Found:
                 for fault in faults_of(plan, harm):
                     struck.append(Struck(fault, harm.victims_of(fault)))
                     strike(struck[-1], cluster, harm, crowd)
+                    if fault.is_last:
+                        break
                 crowd.finish()
             trouble = "\n".join(remains.wait_for_none(serving(cluster), before))
         except (RuntimeError, NodeFailed, NotServed, NotSpread, subprocess.TimeoutExpired) as error:

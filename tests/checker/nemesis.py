@@ -148,6 +148,7 @@ class Fault:
     needs_edges: bool = False  # Edge nodes take clients during the whole run.
     hits_edges: bool = False  # The victims are edge nodes.
     spreads: bool = False  # The fault has six spare nodes, and leaves three copies of each shard for good.
+    is_last: bool = False  # The fault cannot be repeated, so the run ends with it.
     zones: int = 0  # The nodes are in so many zones during the whole run.
     settings: tuple = ()  # They have these options during the whole run.
     prepare: Callable | None = None  # It gets the nemesis before the calm that precedes the fault.

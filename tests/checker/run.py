@@ -67,7 +67,7 @@ def fail(text: str):
 
 def chosen(arguments) -> list:
     """Returns the faults that the command line selects."""
-    with_edges = [fault.name for fault in strikes.FAULTS if fault.needs_edges]
+    with_edges = [fault.name for fault in strikes.FAULTS if fault.needs_edges and not fault.needs_previous]
     spreading = [fault.name for fault in strikes.FAULTS if fault.spreads]
     names = [name for word in arguments.faults.split(",") if word
              for name in {"edges": with_edges, "spread": spreading}.get(word, [word])]

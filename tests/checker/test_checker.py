@@ -13,7 +13,7 @@ from bench.harness.broker import Broker, PortSource
 from checker import attack, ground, strikes, tricks
 from checker.crowd import judged
 from checker.tamper import Tamper
-from kit.released import first_release_in
+from kit.released import THIRD_RELEASE, first_release_in, release_in
 from kit.seeds import SEED, seeded
 
 GODWIT = programs.find_godwit(os.environ.get("GODWIT_BIN"))
@@ -65,6 +65,10 @@ class Cluster(unittest.TestCase):
     def test_keeps_its_word_through_a_roll_back_and_an_upgrade(self):
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.attack("upgrade", previous=first_release_in(folder))
+
+    def test_keeps_its_word_with_edge_nodes_from_the_last_release_to_the_newest_level(self):
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.attack("upgrade-rise", previous=release_in(THIRD_RELEASE, folder))
 
     def test_keeps_its_word_and_its_leaders_in_a_storm(self):
         self.attack("storm")

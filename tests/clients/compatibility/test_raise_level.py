@@ -1,69 +1,13 @@
-"""Feature level 3 comes with a new store or with `godwit cluster raise-level`, and shuts the releases out."""
+"""The newest feature level comes with a new store or with `godwit cluster raise-level`, and shuts the releases out."""
 
-import json
 import signal
 import subprocess
 import unittest
 
-from kit.administration import Admin, AdminOfCluster, AdminOfOne
-from kit.broker import DEADLINE_SECONDS, program, run
+from kit.administration import Admin, AdminOfOne
+from kit.broker import DEADLINE_SECONDS, run
 from kit.members import Data, address_of, alone, lose_disk, status_of, steer, with_settings
-from kit.released import SECOND_RELEASE, release_in
-
-HINT = "Feature level 3 is available"
-
-
-def identity_of(node):
-    return dict(line.split() for line in (node.folder / "FORMAT").read_text().splitlines())
-
-
-def formats_of(*nodes):
-    return [int(identity_of(node)["version"]) for node in nodes]
-
-
-class LevelTest(AdminOfCluster):
-    def setUp(self):
-        super().setUp()
-        self.old, self.new = str(release_in(SECOND_RELEASE, self.new_folder())), program()
-        self.nodes = self.make_steered()
-
-    def run_with(self, its, *nodes):
-        """Starts the nodes with this program, after a stop of those that run."""
-        self.stop(*(node for node in nodes if node.runs))
-        for node in nodes:
-            node.command[0] = its
-            node.start()
-
-    def expect_level(self, level):
-        self.wait_until_whole(*self.nodes)
-        self.wait(lambda: all(node.view()["level"] == node.metric("godwit_cluster_level") == level
-                              for node in self.nodes), f"level {level}")
-
-    def expect_hint(self, node):
-        self.wait(lambda: HINT in status_of(node).stdout, "the hint")
-
-    def raise_at(self, node):
-        """Returns whether the level was lower before."""
-        done = steer(node, "raise-level", "--json")
-        self.assertEqual(done.returncode, 0, done.stderr)
-        answer = json.loads(done.stdout)
-        self.assertEqual(answer["level"], 3)
-        self.assertNotIn(HINT, status_of(node).stdout)
-        return answer["raised"]
-
-    def expect_failure(self, node, words):
-        done = steer(node, "raise-level")
-        self.assertEqual((done.returncode, done.stdout), (1, ""))
-        self.assertIn(words, done.stderr)
-
-    def expect_shut_out(self, node):
-        def rows():
-            return {file: file.read_bytes() for file in (node.folder / "rows").iterdir()}
-
-        node.kill()
-        before, node.command[0] = rows(), self.old
-        self.expect_no_start(node, "format version 3", "or a newer one")
-        self.assertEqual(rows(), before)
+from levels import HINT, NEWEST, LevelTest, formats_of, identity_of
 
 
 class Cluster(LevelTest):
@@ -82,8 +26,8 @@ class Cluster(LevelTest):
         self.expect_no_member(self.nodes[0])
         self.expect_failure(self.nodes[0], "no member")
         self.start(*self.nodes[1:])
-        self.expect_level(3)
-        self.assertEqual(formats_of(*self.nodes), [3, 3, 3])
+        self.expect_level(NEWEST)
+        self.assertEqual(formats_of(*self.nodes), [NEWEST] * 3)
         self.assertFalse(self.raise_at(self.nodes[1]))
 
     def test_a_refusal_names_the_member_and_leaves_the_way_back(self):
@@ -125,9 +69,9 @@ class Cluster(LevelTest):
         first, second, third = self.nodes
         data = self.upgraded()
         self.assertTrue(self.raise_at(first))
-        self.assertEqual([node.metric("godwit_cluster_level") for node in self.nodes], [3, 3, 3])
+        self.assertEqual([node.metric("godwit_cluster_level") for node in self.nodes], [NEWEST] * 3)
         for node in self.nodes:
-            self.wait_for_event(node, "cluster_level_raised", to="3")
+            self.wait_for_event(node, "cluster_level_raised", to=str(NEWEST))
         self.expect_shut_out(third)
         lose_disk(third)
         third.start()
@@ -135,8 +79,8 @@ class Cluster(LevelTest):
         self.expect_no_member(third)
         self.assertFalse(self.raise_at(second))
         self.run_with(self.new, third)
-        self.expect_level(3)
-        self.assertEqual(formats_of(*self.nodes), [3, 3, 3])
+        self.expect_level(NEWEST)
+        self.assertEqual(formats_of(*self.nodes), [NEWEST] * 3)
         data.check_all(third)
 
     def test_a_rise_outlives_a_kill_and_waits_for_a_member_that_was_rolled_back(self):
@@ -146,7 +90,7 @@ class Cluster(LevelTest):
         third.process.send_signal(signal.SIGSTOP)  # The others still count on its last report.
         with subprocess.Popen([self.new, "cluster", "raise-level", "--directory", first.folder],
                               stderr=subprocess.DEVNULL) as command:
-            self.wait(lambda: formats_of(first, second) == [3, 3], "two marks")
+            self.wait(lambda: formats_of(first, second) == [NEWEST] * 2, "two marks")
             for node in self.nodes:
                 node.kill()
             self.assertEqual(command.wait(DEADLINE_SECONDS), 1)
@@ -155,7 +99,7 @@ class Cluster(LevelTest):
         self.expect_wait(first, "outdated", third, "Upgrade it")
         self.expect_level(1)
         self.run_with(self.new, third)
-        self.expect_level(3)
+        self.expect_level(NEWEST)
         data.check_all(third)
 
 
@@ -183,7 +127,7 @@ class SingleNode(LevelTest):
         self.run_alone(self.new)
         self.expect_hint(self.node)
         self.assertTrue(self.raise_at(self.node))
-        self.wait_for_event(self.node, "cluster_level_raised", to="3")
+        self.wait_for_event(self.node, "cluster_level_raised", to=str(NEWEST))
         self.expect_shut_out(self.node)
         self.run_alone(self.new)
         self.assertFalse(self.raise_at(self.node))
@@ -191,9 +135,9 @@ class SingleNode(LevelTest):
 
     def test_a_new_store_has_the_level_in_a_cluster_and_alone_again(self):
         self.run_alone(self.new)
-        self.assertEqual(formats_of(self.node), [3])
+        self.assertEqual(formats_of(self.node), [NEWEST])
         self.grow()
-        self.expect_level(3)
+        self.expect_level(NEWEST)
         self.wait_until_even(*self.nodes)
         for node in self.nodes[1:]:
             self.remove(self.node, node, "--to-one")
@@ -201,7 +145,7 @@ class SingleNode(LevelTest):
         self.run_alone(self.new)
         self.assertFalse(self.raise_at(self.node))
 
-    def test_an_earlier_store_grows_at_the_second_level_and_is_restored_at_the_third(self):
+    def test_an_earlier_store_grows_at_the_second_level_and_is_restored_at_the_newest(self):
         self.run_alone(self.old)
         self.grow()
         self.expect_level(2)
@@ -211,9 +155,9 @@ class SingleNode(LevelTest):
         for node in self.nodes:
             lose_disk(node)
         self.assertEqual(run("restore", file, "--directory", folder).returncode, 0)
-        self.assertEqual(formats_of(self.node), [3])
+        self.assertEqual(formats_of(self.node), [NEWEST])
         self.start(*self.nodes)
-        self.expect_level(3)
+        self.expect_level(NEWEST)
 
 
 class WithoutDisk(AdminOfOne):

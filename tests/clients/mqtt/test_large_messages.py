@@ -53,7 +53,7 @@ class InACluster(WithClients, MembersTest):
         publisher, payload = self.connected(first, "publisher"), noise(LARGE_BYTES)
         self.assertEqual(publisher.publish("t", payload, qos=1), QUOTA_EXCEEDED)
 
-        self.wait(lambda: steer(first, "raise-level").returncode == 0, "level 3")
+        self.wait(lambda: steer(first, "raise-level").returncode == 0, "the rise")
         self.wait(lambda: publisher.publish("t", payload, qos=1) == 0, "the end of the limit")
 
 

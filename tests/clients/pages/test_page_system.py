@@ -48,7 +48,7 @@ class PageSystemTest(WithPage, AdminOfCluster):
             self.wait_until_even(*nodes)
         self.open_page(nodes[0].ports.http, self.tokens["all"], "nodes")
         page.do("Raise level", {"This cannot be undone. Type raise to confirm": "raise"}, "Raise level")
-        page.expect("is at level 3", "No higher level", within=".cards")
+        page.expect("is at level 4", "No higher level", within=".cards")
         page.expect_no("Raise level")
 
     def test_a_removal_spares_a_successor_and_admits_doubt(self):
