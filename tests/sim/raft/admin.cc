@@ -162,7 +162,7 @@ std::optional<raft::Configuration> Admin::choose_target(raft::GroupId group, One
   const auto is_lost = [&](const raft::Member& member) { return lost(member.replica); };
   const std::size_t voters_lost = count_lost(parts.voters, lost_);
   const bool has_lost = voters_lost + count_lost(parts.learners, lost_) > 0;
-  const bool by_choice = !calm_ && around_.plan.versions.has(Feature::kMembership);
+  const bool by_choice = !calm_ && around_.plan.features.has(Feature::kMembership);
   if (!has_lost && !(by_choice && chance.one_in(8))) {
     return std::nullopt;
   }

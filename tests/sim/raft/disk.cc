@@ -73,7 +73,7 @@ void Disk::schedule(Record record) {
 void Disk::finish() {
   Record record = std::move(pending_.front());
   pending_.pop_front();
-  const bool tracked = plan_.versions.has(Feature::kCorruption) && !healed_;
+  const bool tracked = plan_.features.has(Feature::kCorruption) && !healed_;
   const bool plain = std::all_of(record.writes.begin(), record.writes.end(),
                                  [](const auto& write) { return !write.persist.snapshot; }) &&
                      record.saved.empty() && record.compactions.empty();
@@ -206,7 +206,7 @@ void Disk::crash() {
       before_last_.reset();
     }
     // The next write may be torn: only its end marker was synced.
-    if (kept < pending_.size() && plan_.versions.has(Feature::kTornWrites) && chance_.one_in(2)) {
+    if (kept < pending_.size() && plan_.features.has(Feature::kTornWrites) && chance_.one_in(2)) {
       apply_marker({.writes = std::move(pending_[kept].writes)});
     }
   }

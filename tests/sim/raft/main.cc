@@ -30,7 +30,7 @@ bool take_out(Plan& plan, const std::string& names) {
     for (std::size_t place = 0; place < kFeatures; ++place) {
       const auto feature = static_cast<Feature>(place);
       if (name_of(feature) == name) {
-        plan.versions.set(feature, false);
+        plan.features.set(feature, false);
         known = true;
       }
     }

@@ -30,7 +30,7 @@ class Nemesis {
   void transfer_some();
   void forge(NodeIndex to);
   [[nodiscard]] NodeIndex any_node();
-  [[nodiscard]] bool has(Feature feature) const { return around_.plan.versions.has(feature); }
+  [[nodiscard]] bool has(Feature feature) const { return around_.plan.features.has(feature); }
 
   Surroundings& around_;
   std::vector<std::unique_ptr<Node>>& nodes_;

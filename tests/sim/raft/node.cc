@@ -24,7 +24,7 @@ Node::Node(NodeIndex index, Surroundings& around)
             .full = [this] { crash(); }}),
       index_(index),
       around_(around) {
-  if (around.plan.versions.has(Feature::kDrift)) {
+  if (around.plan.features.has(Feature::kDrift)) {
     // The clocks of two nodes differ by less than half of the lease's margin.
     speed_ppm_ = static_cast<std::int64_t>(around.chance.between(980'000, 1'020'000));
   }

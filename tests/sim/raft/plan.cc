@@ -41,12 +41,12 @@ void choose_sizes(Plan& plan, Chance& chance) {
 
 void choose_rates(Plan& plan, Chance& chance) {
   plan.network_delay_max =
-      plan.versions.has(Feature::kDelay) ? milliseconds(chance.between(5, 60)) : milliseconds(2);
+      plan.features.has(Feature::kDelay) ? milliseconds(chance.between(5, 60)) : milliseconds(2);
   plan.disk_latency_max = milliseconds(chance.between(1, 8));
-  if (plan.versions.has(Feature::kLoss)) {
+  if (plan.features.has(Feature::kLoss)) {
     plan.loss_permyriad = chance.between(10, 2000);
   }
-  if (plan.versions.has(Feature::kDuplicates)) {
+  if (plan.features.has(Feature::kDuplicates)) {
     plan.duplicate_permyriad = chance.between(10, 2000);
   }
 }
@@ -72,7 +72,7 @@ Plan make_plan(std::uint64_t seed) {
   // One run in four has few features, one in four nearly all.
   const std::uint64_t density = chance.pick(std::vector<std::uint64_t>{15, 40, 60, 85});
   for (std::size_t place = 0; place < kFeatures; ++place) {
-    plan.versions.set(static_cast<Feature>(place), chance.below(100) < density);
+    plan.features.set(static_cast<Feature>(place), chance.below(100) < density);
   }
   choose_sizes(plan, chance);
   choose_bounds(plan, chance);

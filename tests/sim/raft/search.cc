@@ -112,11 +112,11 @@ Plan minimise(Plan plan) {
   const auto fails = [](const Plan& smaller) { return run_plan(smaller).violation.has_value(); };
   for (std::size_t place = 0; place < kFeatures; ++place) {
     const auto feature = static_cast<Feature>(place);
-    if (!plan.versions.has(feature)) {
+    if (!plan.features.has(feature)) {
       continue;
     }
     Plan smaller = plan;
-    smaller.versions.set(feature, false);
+    smaller.features.set(feature, false);
     if (fails(smaller)) {
       plan = smaller;
     }
@@ -137,7 +137,7 @@ std::string command_of(const Plan& plan) {
   FeatureSet left_out;
   for (std::size_t place = 0; place < kFeatures; ++place) {
     const auto feature = static_cast<Feature>(place);
-    left_out.set(feature, whole.versions.has(feature) && !plan.versions.has(feature));
+    left_out.set(feature, whole.features.has(feature) && !plan.features.has(feature));
   }
   if (left_out.text() != "none") {
     command += " --without " + left_out.text();

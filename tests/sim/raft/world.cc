@@ -66,7 +66,7 @@ void World::build() {
 Outcome World::run() {
   trace_.say(scheduler_.now(), "seed {}: {} nodes, {} groups of {} voters, {} clients; faults: {}",
              plan_.seed, plan_.nodes, plan_.groups, plan_.voters, plan_.clients,
-             plan_.versions.text());
+             plan_.features.text());
   build();
   run_until(Instant(plan_.length));
   if (!oracle_.violation()) {
