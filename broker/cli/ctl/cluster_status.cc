@@ -13,6 +13,7 @@
 #include "broker/cli/common/table_text.h"
 #include "broker/config/print/report.h"
 #include "broker/net/client/http_client.h"
+#include "cluster/membership/features.h"
 
 namespace godwit::cli {
 
@@ -110,10 +111,19 @@ std::string level_hint(const admin::ClusterFacts& page) {
   if (!page.available_level) {
     return {};
   }
-  return fmt::format(
-      "Feature level {} is available. Run `godwit cluster raise-level` when you no longer want to "
-      "roll back.\n",
-      *page.available_level);
+  // A script for an earlier version waits for the level that was the newest then.
+  std::string lower;
+  for (const membership::LevelRow& row : membership::kLevels) {
+    if (page.level > 0 && row.level > std::max(page.level, membership::kChangesLevel) &&
+        row.level < *page.available_level) {
+      lower += fmt::format("Feature level {} is available. ", row.level);
+    }
+  }
+  return lower + fmt::format(
+                     "Feature level {} is available. Run `godwit cluster raise-level` when you no "
+                     "longer want to "
+                     "roll back.\n",
+                     *page.available_level);
 }
 
 std::string copies_lines(const admin::ClusterFacts& page) {

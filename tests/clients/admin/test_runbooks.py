@@ -70,7 +70,7 @@ class Runbooks(unittest.TestCase):
                     OLD=str(first_release_in(self.folder)), NEW=str(program()))
         versions = re.findall(r"event=starting version=(\S+)", (self.folder / "node-1.log").read_text())
         self.assertEqual([version == "0.1.0" for version in versions], [True, False, True, False])
-        self.assertIn("version 3\n", (self.folder / "node-1" / "FORMAT").read_text())
+        self.assertIn("version 4\n", (self.folder / "node-1" / "FORMAT").read_text())
 
 
 if __name__ == "__main__":

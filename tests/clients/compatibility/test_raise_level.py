@@ -19,6 +19,7 @@ class Cluster(LevelTest):
         self.run_with(self.new, *self.nodes)
         self.expect_level(1)
         self.expect_hint(self.nodes[0])
+        self.wait(lambda: "level 3 is available" in status_of(self.nodes[0]).stdout, "the hint that 0.3.0 gave")
         return data
 
     def test_a_new_one_begins_at_the_level(self):
