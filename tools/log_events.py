@@ -34,6 +34,7 @@ LOGS = {
     "broker/net/": ["net", "thread"],
     "broker/net/accept/": ["net"],
     "broker/node/": ["app"],
+    "broker/node/admin/live_access": ["access"],
     "broker/node/shards/": ["shards"],
     "broker/node/shards/backup/": ["app"],
     "broker/node/shards/cluster_steering": ["app"],

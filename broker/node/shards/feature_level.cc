@@ -1,6 +1,8 @@
 // These functions of NodeShards raise the feature level of a cluster, or of a node that is alone.
 #include <algorithm>
+#include <cstdlib>
 
+#include "base/os/exit_code.h"
 #include "broker/node/shards/node_shards.h"
 #include "cluster/membership/contacts/rise.h"
 
@@ -49,6 +51,13 @@ admin::LevelRise NodeShards::raise_level(std::uint32_t target) {
     membership_log_.level_raised(target);
   }
   return {.level = level, .has_begun = true, .is_done = level >= target};
+}
+
+void mark_or_exit(NodeStore& store, std::uint32_t level, const Log& log) {
+  if (const auto marked = store.mark(level); !marked) {
+    log.error("disk_failed", {{"what", marked.error().text}});
+    std::_Exit(os::kExitDisk);
+  }
 }
 
 }  // namespace godwit::node

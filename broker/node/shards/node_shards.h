@@ -173,4 +173,7 @@ class NodeShards final : private CommitReceiver,
   std::unique_ptr<NodePeers> peers_;  // Null if this node is alone.
 };
 
+// Marks the store with a feature level, or ends the process.
+void mark_or_exit(NodeStore& store, std::uint32_t level, const Log& log);
+
 }  // namespace godwit::node

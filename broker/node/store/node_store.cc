@@ -3,13 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstdlib>
 #include <iterator>
 #include <string>
 #include <string_view>
 #include <utility>
 
-#include "base/os/exit_code.h"
 #include "broker/access/crypto/kernel_random.h"
 #include "broker/node/store/peer_disks.h"
 #include "broker/node/store/stored_shards.h"
@@ -419,13 +417,6 @@ void NodeStore::hold_ballast() {
   }
   if (const auto held = directory_.ballast().restore(*space); !held) {
     ground_->log.warn("ballast_failed", {{"what", held.error().text}});
-  }
-}
-
-void mark_or_exit(NodeStore& store, std::uint32_t level, const Log& log) {
-  if (const auto marked = store.mark(level); !marked) {
-    log.error("disk_failed", {{"what", marked.error().text}});
-    std::_Exit(os::kExitDisk);
   }
 }
 

@@ -129,7 +129,5 @@ class NodeStore final : public ShardStore, public EndKeeper {
 
 // No version below this feature level may open a store with the record.
 [[nodiscard]] std::uint32_t level_needed_by(const membership::Record& record);
-// Marks the store with a feature level, or ends the process.
-void mark_or_exit(NodeStore& store, std::uint32_t level, const Log& log);
 
 }  // namespace godwit::node
