@@ -7,7 +7,6 @@ import unittest
 from connectors.harness import ConnectorTest, connector, example
 from connectors.targets.webhook import HANG, Webhook
 from kit.broker import run
-from kit.raw_client import RawClient
 
 QUOTA_EXCEEDED = 0x97
 

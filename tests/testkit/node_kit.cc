@@ -50,6 +50,7 @@ FoundMember begin_as_edge(Disk& disk, std::uint8_t life) {
   return {.self = {.shape = shape_of(disk.members.size(), disk.shards),
                    .address = address_at(disk.node.value() - 1),
                    .disk = id,
+                   .known_level = disk.known_level,
                    .is_edge = true},
           .replicas = std::vector<FoundReplica>(1)};
 }

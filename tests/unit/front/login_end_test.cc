@@ -66,9 +66,9 @@ TEST_P(EndOfLogin, before_the_session_is_open_lets_no_message_out) {
 }
 
 TEST_P(EndOfLogin, moves_either_way_with_a_renewal) {
-  for (const int seconds : {100, 3}) {
+  for (const int count : {100, 3}) {
     TestClient& client = connect("c", with_token("#"));
-    lifetime_ = std::chrono::seconds(seconds);
+    lifetime_ = std::chrono::seconds(count);
     renew(client, "#");
     expect_end_after(client, lifetime_);
   }

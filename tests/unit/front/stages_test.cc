@@ -53,12 +53,12 @@ TEST(Stages, a_commit_waits_for_other_nodes_and_a_sync_does_not) {
   // One of these is at the shard's leader, which proposes its message without any other node.
   const std::array publishers{&cluster.connect(0, "a", {}), &cluster.connect(1, "b", {}),
                               &cluster.connect(2, "c", {})};
-  const auto seconds = [&](Stage stage) {
+  const auto total = [&](Stage stage) {
     return cluster.node(0).stage(stage).seconds + cluster.node(1).stage(stage).seconds +
            cluster.node(2).stage(stage).seconds;
   };
-  const double synced = seconds(Stage::kSynced);
-  const double committed = seconds(Stage::kCommitted);
+  const double synced = total(Stage::kSynced);
+  const double committed = total(Stage::kCommitted);
   for (const bool is_cut_off : {true, false}) {
     cluster.cut_off(0, is_cut_off);
     cluster.cut_off(1, is_cut_off);
@@ -67,8 +67,8 @@ TEST(Stages, a_commit_waits_for_other_nodes_and_a_sync_does_not) {
     }
     cluster.pass(std::chrono::milliseconds(is_cut_off ? 200 : 3'000));
   }
-  EXPECT_LT(seconds(Stage::kSynced) - synced, 0.05);
-  EXPECT_GT(seconds(Stage::kCommitted) - committed, 0.15);
+  EXPECT_LT(total(Stage::kSynced) - synced, 0.05);
+  EXPECT_GT(total(Stage::kCommitted) - committed, 0.15);
 }
 
 TEST(Stages, a_delivery_counts_the_time_in_a_queue_and_a_retained_message_does_not_count) {

@@ -273,7 +273,7 @@ TEST(HttpDoorAlone, says_that_it_keeps_a_key_only_as_long_as_a_session) {
 }
 
 TEST(HttpDoorAlone, may_be_destroyed_while_a_queue_has_its_client) {
-  BrokerLoop loop({});
+  BrokerLoop loop;
   EXPECT_TRUE(HttpPeer(loop, door_head("POST /v1/queues/q?filter=t")).sees("200 OK"));
 }
 
