@@ -36,7 +36,7 @@ CITATION = re.compile(
     r"(?:MQTT(?:311)?-\d+(?:\.\d+)+-\d+|E-\d{3}(?!\w))(?:(?:,| and| to)\s+(?://\s*|#\s*)?-\d+)*"
 )
 # A test that cites a statement belongs to one of these stages of the gate.
-STAGES = ("asan", "asan-io", "wire", "clients")
+STAGES = ("units", "units-io", "parsers", "wire", "clients")
 # The report names the run of a wire row on Godwit with this prefix.
 WIRE_ON_GODWIT = "test_wire_rows.GodwitRows.test_"
 

@@ -38,6 +38,7 @@ target_sources(
     load/wire.cc
 )
 compile_in_batches(bench_load)
+use_precompiled_headers(bench_load)
 target_include_directories(bench_load PUBLIC "${PROJECT_SOURCE_DIR}")
 target_link_libraries(bench_load PUBLIC OpenSSL::SSL OpenSSL::Crypto)
 

@@ -35,6 +35,7 @@ target_sources(
     show.cc
 )
 compile_in_batches(checker)
+use_precompiled_headers(checker)
 target_link_libraries(checker PUBLIC bench_load)
 
 add_executable(godwit_checker main.cc)

@@ -5,6 +5,7 @@ add_room_executable(
   MAY_USE base raft replica folders_testkit
   PACKAGES fmt::fmt CLI11::CLI11
 )
+leave_unoptimised(raft_scenarios)
 if(TARGET raft_scenarios)
   add_test(NAME raft_scenarios COMMAND raft_scenarios)
   set_tests_properties(raft_scenarios PROPERTIES LABELS pure)

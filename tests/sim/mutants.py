@@ -166,7 +166,7 @@ def planted_symbols(build):
     files = list((build / "bin").glob("*")) + list(build.rglob("lib*.a"))
     for file in files:
         if file.is_file():
-            said = subprocess.run(["nm", "-C", str(file)], capture_output=True, text=True, check=False)
+            said = subprocess.run(["nm", "--no-sort", str(file)], capture_output=True, text=True, check=False)
             if "planted_mutant" in said.stdout or "plant_mutant" in said.stdout:
                 found.append(str(file))
     return len(files), found

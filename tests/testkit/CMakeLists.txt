@@ -43,3 +43,7 @@ add_testkit(fuzz_replay_main SOURCES ../fuzz/replay_main.cc)
 add_testkit(rights_testkit
   SOURCES ../model/rights/reading.cc ../model/rights/real.cc ../model/rights/scene.cc
   MAY_USE base mqtt access)
+
+foreach(kit coap_testkit layers_testkit fuzz_testkit fuzz_replay_main)
+  leave_unoptimised(${kit})
+endforeach()

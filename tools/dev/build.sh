@@ -62,6 +62,7 @@ default_targets() {
   case "$1" in
     release) say all ;;
     mutants) say simulators ;;
+    parsers) say parser_tests ;;
     fuzz) say fuzz_targets ;;
     *) say "all unit_tests fuzz_targets" ;;
   esac

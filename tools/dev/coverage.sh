@@ -32,6 +32,6 @@ verb_coverage() {
   configure_and_compile coverage unit_tests fuzz_targets model_check_store
   step "replay the fuzzers' inputs" "run the program of that name on the input" replay_corpora
   step "lines that the fuzzers reach" "$COVERAGE_HINT" report_coverage
-  step "unit tests and model checker" "./dev test asan says more" run_all_for_coverage
+  step "unit tests and model checker" "./dev test units says more" run_all_for_coverage
   step "lines that all of them reach" "$COVERAGE_HINT" report_coverage
 }

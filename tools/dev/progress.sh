@@ -5,11 +5,11 @@
 # because the estimate follows the speed of the machine as soon as objects are finished.
 usual_seconds() {
   case "$1" in
-    */batches/cold/api.cc.o) say 35 ;;
-    broker/admin/*/batches/* | broker/cli/*/batches/* | */room_node_* | */room_front_* | */room_shard_server_*) say 22 ;;
-    base/* | storage/CMakeFiles/* | broker/mqtt/* | broker/session/* | broker/access/crypto/*) say 3 ;;
-    broker/access/* | broker/routing/* | broker/client/* | broker/shard_server/transport/*) say 5 ;;
-    */batches/* | proto/*) say 13 ;;
+    */batches/cold/api.cc.o) say 75 ;;
+    broker/admin/*/batches/* | broker/node/* | */room_shard_server_* | proto/*) say 38 ;;
+    broker/cli/*/batches/* | broker/config/* | broker/front/* | broker/net/* | broker/shard/*) say 25 ;;
+    base/* | storage/CMakeFiles/* | broker/mqtt/* | broker/session/* | broker/access/crypto/*) say 4 ;;
+    */batches/*) say 13 ;;
     *) say 1 ;;
   esac
 }

@@ -3,7 +3,7 @@
 
 verb_conformance() {
   local status=0
-  [ "${1:-}" = --last ] || "$TOP/dev" test asan asan-io wire clients || status=1
+  [ "${1:-}" = --last ] || "$TOP/dev" test units units-io parsers wire clients || status=1
   "$PYTHON" tools/conformance.py --write docs/conformance.md || status=1
   return "$status"
 }

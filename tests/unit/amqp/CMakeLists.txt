@@ -1,4 +1,4 @@
-add_room_test(amqp LABELS pure
+add_room_test(amqp LABELS pure parser
   SOURCES connection_test.cc fixture.cc links_test.cc message_test.cc setbacks_test.cc
   MAY_USE base mqtt testkit
   PACKAGES Proton::core)

@@ -1,4 +1,4 @@
-add_room_test(mqtt LABELS pure
+add_room_test(mqtt LABELS pure parser
   SOURCES annex_a.cc decode_connack_test.cc decode_connect_test.cc decode_disconnect_test.cc
           decode_publish_ack_test.cc decode_publish_test.cc decode_subscribe_test.cc
           decode_unsubscribe_test.cc describe.cc encoder_test.cc every_packet_test.cc expect.cc

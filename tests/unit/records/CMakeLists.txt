@@ -1,4 +1,4 @@
-add_room_test(records LABELS pure
+add_room_test(records LABELS pure parser
   SOURCES command_codec_test.cc golden_test.cc keys_test.cc message_record_test.cc
           peer_batch_codec_test.cc row_codec_test.cc samples.cc itinerary_test.cc
   MAY_USE base mqtt
