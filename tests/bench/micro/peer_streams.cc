@@ -65,6 +65,7 @@ class Node final : public Receiver, public Clock, public Random, public LogSink 
     changed_.notify_one();
   }
   void peer_down(const Identity& /*peer*/) override {}
+  void dial_failed(const std::string& /*address*/, std::optional<Refusal> /*why*/) override {}
   [[nodiscard]] Instant now() const override {
     return Instant(std::chrono::steady_clock::now().time_since_epoch());
   }
@@ -93,8 +94,8 @@ double cpu_microseconds() {
 void measure(std::uint64_t sends, std::size_t frames_a_send, std::uint64_t under_way) {
   Node one(1);
   Node two(2);
-  one.peers().connect({two.peers().address()});
-  two.peers().connect({one.peers().address()});
+  one.peers().connect({.self = NodeId(1), .all = {{two.peers().address(), NodeId(2), {}}}});
+  two.peers().connect({.self = NodeId(2), .all = {{one.peers().address(), NodeId(1), {}}}});
   one.wait_for_peer();
   two.wait_for_peer();
 
