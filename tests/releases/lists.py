@@ -2,7 +2,7 @@
 
 import pathlib
 import tomllib
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from testing.plan import PlanError
 
@@ -37,10 +37,19 @@ class Group:
 
 
 @dataclass(frozen=True)
+class Cut:
+    releases: list[str]
+    file: str
+    text: str
+    reason: str
+
+
+@dataclass(frozen=True)
 class Lists:
     differences: list[Difference]
     left_out: list[Group]
     last: list[Group]
+    cuts: list[Cut] = field(default_factory=list)
 
 
 def read(folder: pathlib.Path = pathlib.Path(__file__).parent) -> Lists:
@@ -49,7 +58,8 @@ def read(folder: pathlib.Path = pathlib.Path(__file__).parent) -> Lists:
                                 for name in ("differences.toml", "modules.toml"))
         return Lists([Difference(**table) for table in differences.get("difference", [])],
                      [Group(**table) for table in modules.get("left_out", [])],
-                     [Group(**table) for table in modules.get("last", [])])
+                     [Group(**table) for table in modules.get("last", [])],
+                     [Cut(**table) for table in modules.get("cut", [])])
     except (TypeError, ValueError) as error:
         raise PlanError(f"the lists in {folder}: {error}") from error
 

@@ -12,7 +12,7 @@ import time
 from kit.broker import TOP, program
 from releases import suites
 from releases.suites import ReleasedModule
-from testing import jobs
+from testing import jobs, skips
 from testing.plan import PlanError, matches
 from testing.processes import Lanes
 from testing.reports import FAILED, PASSED, SKIPPED, Outcome
@@ -34,7 +34,7 @@ def choose(words: list[str]) -> list[ReleasedModule]:
 def run(modules: list[ReleasedModule], processors: int) -> list[Outcome]:
     os.environ.update(GODWIT_BIN=os.path.abspath(program()), PYTHONHASHSEED="1")
     (TOP / jobs.RESULTS / STAGE).mkdir(parents=True, exist_ok=True)
-    summary, began = Summary(TOP, [], in_all=True), time.monotonic()
+    summary, began = Summary(TOP, skips.read(TOP), in_all=True), time.monotonic()
     summary.rows[STAGE] = Row(budget=0)
     lanes = Lanes(TOP, processors, lambda _: 0)
     lanes.add([each.new_job(STAGE) for each in modules])
@@ -79,7 +79,10 @@ def main() -> int:
     modules = [each for each in chosen if not each.why_left_out]
     verdicts = [one for each in modules for one in each.verdicts()] if options.judge else run(modules, options.jobs)
     show(verdicts)
-    return 0 if {each.result for each in verdicts} == {PASSED} else 1
+    allowances = skips.read(TOP)
+    results = {each.result for each in verdicts
+               if not (each.result == SKIPPED and skips.is_allowed(each, allowances, in_all=True))}
+    return 0 if results == {PASSED} else 1
 
 
 if __name__ == "__main__":

@@ -4,12 +4,14 @@ import dataclasses
 import subprocess
 import textwrap
 import unittest
+from unittest import mock
 
 from planted_tree import PlantedTree
 
-from releases import judge, lists
-from releases.lists import Difference, Group, Lists
+from releases import judge, lists, trees
+from releases.lists import Cut, Difference, Group, Lists
 from releases.suites import ReleasedModule
+from testing import skips
 from testing.plan import PlanError
 from testing.reports import FAILED, PASSED, SKIPPED, Outcome
 
@@ -55,11 +57,28 @@ class Entries(unittest.TestCase):
         with self.assertRaisesRegex(PlanError, "left out"):
             lists.check(Lists([KNOWN], [Group(["0.1.0"], ["test_a"], "Slow.")], []), {("0.1.0", "test_a")})
 
+    def test_a_release_may_skip_what_the_machine_lacks(self) -> None:
+        with mock.patch.object(skips, "may_mount", return_value=False):
+            allowances = skips.read(trees.TOP)
+        for module in ("ipv6", "memory_limit", "runbooks", "saved_files", "golden_five", "wills"):
+            skipped = Outcome(f"0.3.0/test_{module}.A.test_it", SKIPPED, "not here")
+            self.assertEqual(skips.is_allowed(skipped, allowances, in_all=False), module != "wills", module)
+
+
+class Cuts(PlantedTree):
+    def test_the_text_has_to_occur_once(self) -> None:
+        self.write("page.md", "one two two")
+        for file, text in (("page.md", "two"), ("page.md", "three"), ("absent.md", "one")):
+            with self.subTest(text), self.assertRaises(PlanError):
+                trees.cut_out(self.top, Cut(["0.1.0"], file, text, "It hangs."))
+        trees.cut_out(self.top, Cut(["0.1.0"], "page.md", "one ", "It hangs."))
+        self.assertEqual((self.top / "page.md").read_text(encoding="utf-8"), "two two")
+
 
 class Job(PlantedTree):
-    def results(self, statuses: str, release: str = "0.1.0") -> list[str]:
+    def results(self, statuses: str, release: str = "0.1.0", folder: str = "clients", known: Difference = KNOWN) -> list[str]:
         self.write("build/empty")
-        self.write("tests/clients/test_a.py", textwrap.dedent(f"""
+        self.write(f"tests/{folder}/test_a.py", textwrap.dedent(f"""
             import os, unittest
             class A(unittest.TestCase):
                 def test_it(self):
@@ -67,7 +86,7 @@ class Job(PlantedTree):
                         with self.subTest(status):
                             self.assertEqual([status], [503])
             """))
-        module = ReleasedModule(release, self.top, self.top / "tests/clients/test_a.py", Lists([KNOWN], [], []))
+        module = ReleasedModule(release, self.top, self.top / f"tests/{folder}/test_a.py", Lists([known], [], []))
         job = module.new_job("releases")
         done = subprocess.run(job.command, cwd=job.directory, capture_output=True, check=False)
         return [each.result for each in job.outcomes(done.returncode)]
@@ -77,6 +96,11 @@ class Job(PlantedTree):
 
     def test_an_entry_holds_only_for_its_releases(self) -> None:
         self.assertEqual(self.results("[403]", "0.2.0"), [FAILED])
+
+    def test_an_entry_holds_only_for_its_folder(self) -> None:
+        known = dataclasses.replace(KNOWN, test=f"identity/{TEST}")
+        self.assertEqual(self.results("[403]", folder="identity", known=known), [PASSED])
+        self.assertEqual(self.results("[403]", folder="identity"), [FAILED])
 
     def test_a_module_that_dies_does_not_pass_by_its_last_run(self) -> None:
         self.assertEqual(self.results("[403]"), [PASSED])
