@@ -27,14 +27,15 @@ def check_dead_letters(test: unittest.TestCase, nodes: GoldenNodes, wanted: list
 
 
 def check_retry(test: unittest.TestCase, nodes: GoldenNodes, listed: Table) -> None:
-    """A retry that a change of leader cuts short may give letters twice. Then they only have to leave their queue."""
+    """A retry that a change of leader cuts short may give letters twice. Only then are copies allowed."""
     done = nodes.try_ctl("dead", "retry")
-    if done.returncode != 0 and len(nodes.nodes) > 1:
+    is_cut_short = done.returncode != 0
+    if is_cut_short:
+        test.assertGreater(len(nodes.nodes), 1, done.stderr)
         ask(nodes, "dead", "retry")
-    else:
-        test.assertEqual(done.returncode, 0, done.stderr)
-        come_back(test, nodes.ports, listed["client"])
-        check_connectors(test, nodes, listed["connector"])
+    allowed = {"copies": is_cut_short}
+    come_back(test, nodes.ports, {name: its | allowed for name, its in listed["client"].items()})
+    check_connectors(test, nodes, {name: its | allowed for name, its in listed["connector"].items()})
     check_dead_letters(test, nodes, [])
 
 
@@ -64,13 +65,16 @@ def resume(test: unittest.TestCase, nodes: GoldenNodes, name: str, definition: T
 
 
 def check_backlog(test: unittest.TestCase, nodes: GoldenNodes, name: str, its: Table) -> None:
-    """A new owner may repeat a message, but only under the same id."""
+    """A new owner may repeat a message, but only under the same id. The `copies` of a letter have ids of their own."""
     def arrived() -> dict[str, bytes]:
         return {one["id"]: one["payload"].encode()
                 for request in nodes.hook.requests if request.path == f"/{name}" for one in request.messages}
 
     nodes.wait(lambda: LAST in arrived().values(), f"the last message of {name}")
-    test.assertEqual(list(arrived().values()), [*(expected(one, None)["payload"] for one in its.get("gets", ())), LAST], name)
+    got = list(arrived().values())
+    if its.get("copies"):
+        got = [*dict.fromkeys(got[:-1]), got[-1]]
+    test.assertEqual(got, [*(expected(one, None)["payload"] for one in its.get("gets", ())), LAST], name)
     balance = {"waiting": 0, "missing": 0} | its.get("balance", {})
     nodes.wait(lambda: balance.items() <= ask(nodes, "connectors", "show", name).items(), f"{name} to show {balance}")
     if its.get("held"):

@@ -49,11 +49,12 @@ def without_repeats(messages):
 
 
 class ComesBack:
-    """A client of the list."""
+    """A client of the list. With `copies`, it ignores exact copies of the messages that it has taken."""
 
     def __init__(self, test, port, name, its):
         self._test, self._its = test, its
         self.name = name
+        self._taken = []
         version = its.get("version", mqtt.V5)
         self._client = RawClient(port, version=version)
         test.addCleanup(self._client.socket.close)
@@ -66,7 +67,8 @@ class ComesBack:
     def goes_on(self):
         if "subscribes" in self._its:
             self._client.subscribe(self._its["subscribes"], qos=2)
-        got = self._take()
+        self._take()
+        got = self._taken
         if self._its.get("some_again"):
             got = without_repeats(got)
         identifier = self._its.get("identifier")
@@ -77,7 +79,7 @@ class ComesBack:
 
     def _take(self):
         """Receives as many messages as the list demands, and acknowledges each completely."""
-        got, payloads = [], set()
+        payloads = set()
         releases = self._its.get("releases", 0)
         while len(payloads) < len(self._its.get("gets", ())) or releases > 0:
             packet = self._client.receive()
@@ -86,13 +88,16 @@ class ComesBack:
                 releases -= 1
                 continue
             self._test.assertEqual(packet.kind, mqtt.PUBLISH, packet)
-            got.append(seen(packet))
+            if not self._is_allowed_copy(packet):
+                self._taken.append(seen(packet))
             payloads.add((packet.topic, packet.payload))
             if packet.qos:
                 answer = mqtt.PUBACK if packet.qos == 1 else mqtt.PUBREC
                 self._client.acknowledge(answer, packet.packet_id)
                 releases += packet.qos == 2
-        return got
+
+    def _is_allowed_copy(self, message):
+        return self._its.get("copies") and seen(message) in self._taken
 
     def _repeat(self, one):
         number = one["packet_id"]
@@ -109,6 +114,8 @@ class ComesBack:
         """Expects `payload` and nothing else. A surplus message would arrive before it."""
         if "hears" in self._its:
             message = self._client.receive_message()
+            while self._is_allowed_copy(message):
+                message = self._client.receive_message()
             self._test.assertEqual((message.topic, message.payload), (self._its["hears"], payload))
             identifier = message.properties.get("subscription_identifier")
             self._test.assertEqual(identifier, self._its.get("identifier"), self.name)

@@ -3,26 +3,23 @@
 import unittest
 
 from golden_lists import LISTS, GoldenTest
+from golden_nodes import GoldenNodes
 from kit.members import steer
 from kit.released import SECOND_RELEASE, THIRD_RELEASE
+from levels import NEWEST, formats_of
 from own_network import in_own_network
-
-
-def formats_in(folder):
-    return {file.read_text().splitlines()[1] for file in folder.glob("node-*/FORMAT")}
 
 
 class GoldenLevel(GoldenTest):
     def check_raised(self, name, count):
-        new = self.start(self.new_folder(), 1)
-        new.stop()
-        folder = self.unpacked(name)
-        stored = formats_in(folder)
-        nodes = self.start(folder, count)
-        self.assertEqual(formats_in(folder), stored)
+        nodes = GoldenNodes(self.unpacked(name), count)
+        self.addCleanup(nodes.kill)
+        stored = formats_of(*nodes.nodes)
+        nodes.start()
+        self.assertEqual(formats_of(*nodes.nodes), stored)
         # The command is refused until the node has heard of the version of each member.
         nodes.wait(lambda: steer(nodes.nodes[-1], "raise-level").returncode == 0, "the newest level")
-        self.assertEqual(formats_in(folder), formats_in(new.folder))
+        self.assertEqual(formats_of(*nodes.nodes), [NEWEST] * count)
         self.check_with_a_restart(nodes, LISTS[name])
 
     def test_of_a_node_alone(self):
