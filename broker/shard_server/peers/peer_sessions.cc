@@ -197,9 +197,13 @@ void PeerSessions::take(Instant now, std::vector<BatchTo>& peer_batches) {
       partner.unsent.pop_front();
       is_written = true;
     }
+    const bool must_write = !is_written && (owes_word || !partner.is_heard);
+    if (!must_write && partner.draft.empty()) {
+      continue;
+    }
     PeerBatch urgent = take_leases(partner.draft);
     urgent.written = shown;
-    if (!urgent.empty() || (!is_written && (owes_word || !partner.is_heard))) {
+    if (!urgent.empty() || must_write) {
       peer_batches.push_back({node, write(partner, std::move(urgent))});
     }
   }
