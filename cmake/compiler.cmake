@@ -89,13 +89,14 @@ add_compile_options("-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=")
 if(GODWIT_UNITY AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # A class of one source that has something of its anonymous namespace looks like one of a header.
   add_compile_options(-Wno-subobject-linkage)
-  # g++ spends a fifth of its time for a batch on collecting its own garbage. It may leave a GiB of
-  # that lying if each job has the memory. The objects are the same.
+  # g++ spends a fifth of its time for a batch on collecting its own garbage. On a large machine,
+  # that garbage may fill a quarter of each job's memory. The objects are the same.
   cmake_host_system_information(RESULT mebibytes QUERY TOTAL_PHYSICAL_MEMORY)
   cmake_host_system_information(RESULT cores QUERY NUMBER_OF_LOGICAL_CORES)
   math(EXPR mebibytes_a_core "${mebibytes} / ${cores}")
   if(GODWIT_TESTS AND mebibytes_a_core GREATER 6000)
-    add_compile_options(--param=ggc-min-heapsize=1000000)
+    math(EXPR kibibytes "${mebibytes_a_core} / 1024 * 1024 * 1024 / 4")
+    add_compile_options(--param=ggc-min-heapsize=${kibibytes})
   endif()
 endif()
 

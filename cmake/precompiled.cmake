@@ -19,7 +19,7 @@ function(_godwit_choose_headers out target)
     # g++ instantiates the templates of our own headers again for each object, so it gains nothing there.
     string(REGEX MATCH ";GTest::g[a-z]+_main;" links "${links}")
   endif()
-  if(links MATCHES ";((clients|coap|model)_)?testkit;|;host_testkit;.*;GTest::")
+  if(links MATCHES ";((coap|model)_)?testkit;|;host_testkit;.*;GTest::")
     set(${out} kit PARENT_SCOPE)
   elseif(links MATCHES ";GTest::")
     set(${out} gtest PARENT_SCOPE)

@@ -1,8 +1,10 @@
 # Unity builds: several sources of a target are one translation unit, so that the compiler reads
 # their headers and instantiates their templates once. docs/building.md has the measurements.
 
-# A batch of this many sources takes the compiler up to a minute and about 1.5 GiB.
-set(GODWIT_BATCH_SOURCES_MAX 26)
+# A batch of this many sources takes the compiler up to a minute and a half, and nearly 2 GiB.
+set(GODWIT_BATCH_SOURCES_MAX 80)
+# The macros of GoogleTest need about twice the memory.
+set(GODWIT_BATCH_TESTS_MAX 36)
 
 # These options follow those of the build type. A build for debugging or sanitizers keeps its own.
 set(GODWIT_COLD_OPTIONS "$<$<NOT:$<CONFIG:Debug>>:-Og>")
@@ -56,7 +58,11 @@ function(_godwit_cut_into_batches target)
   if(count LESS 2)
     return()
   endif()
-  math(EXPR batches "(${count} + ${GODWIT_BATCH_SOURCES_MAX} - 1) / ${GODWIT_BATCH_SOURCES_MAX}")
+  set(most ${GODWIT_BATCH_SOURCES_MAX})
+  if(sources MATCHES "_test\\.cc")
+    set(most ${GODWIT_BATCH_TESTS_MAX})
+  endif()
+  math(EXPR batches "(${count} + ${most} - 1) / ${most}")
   math(EXPR size "(${count} + ${batches} - 1) / ${batches}")
   foreach(number RANGE 1 ${batches})
     math(EXPR first "(${number} - 1) * ${size}")

@@ -42,13 +42,10 @@ add_room(cli
   PACKAGES CLI11::CLI11 fmt::fmt nlohmann_json::nlohmann_json)
 
 # A source belongs to the first batch that names it or its folder.
-add_batch(cli flags COLD READS cli11
-  SOURCES command_line.cc common/source_flags.cc common/subcommand.cc
-          backup/backup_flags.cc backup/recover_flags.cc bench/flags.cc config/ ctl/cluster_flags.cc
-          ctl/ctl_flags.cc import/flags.cc manual/ pub_sub/connection_flags.cc pub_sub/flags.cc serve/
-          users/flags.cc)
+add_batch(cli commands COLD READS cli11 nlohmann
+  SOURCES command_line.cc backup/ bench/flags.cc common/ config/ ctl/ import/ manual/
+          pub_sub/connection_flags.cc pub_sub/flags.cc serve/ users/)
 add_batch(cli clients READS nlohmann SOURCES bench/ pub_sub/)
-add_batch(cli commands COLD READS nlohmann SOURCES backup/ common/ ctl/ import/ users/)
 
 # Memory for sessions in shards is allocated and freed on different threads. The malloc of the C
 # library then takes up to half of the broker's time (ADR 0054), so the program uses

@@ -72,4 +72,5 @@ add_batch(front message_path
   SOURCES dispatch.cc front.cc delivery/delivery.cc delivery/publish_layouts.cc delivery/wire.cc
           fanout/fanout.cc fanout/long_fanouts.cc fanout/receivers.cc packets/ack_flow.cc
           packets/publish_flow.cc state/connection.cc state/session_table.cc state/write_buffer.cc)
-add_batch(front connections READS nlohmann SOURCES connections/ state/client_events.cc)
+add_batch(front rest READS nlohmann
+  SOURCES common/ connections/ delivery/ fanout/ packets/ parts.cc retained/ shard_answers.cc shards/ state/)

@@ -1,6 +1,6 @@
 add_room(records
   SOURCES error.cc member_report.cc message_record.cc payload_ref.cc commands/itinerary.cc
-          commands/dead_letter.cc
+          shard_mail.cc commands/dead_letter.cc
           commands/command_codec.cc commands/command_reader.cc commands/command_writer.cc
           peers/outline.cc peers/peer_batch_reader.cc peers/peer_batch_writer.cc
           rows/keys.cc rows/packed_rows.cc rows/row_codec.cc

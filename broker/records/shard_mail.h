@@ -146,19 +146,7 @@ struct ShardMail {
            given_up.empty() && payloads.empty();
   }
   // Keeps the memory.
-  void clear() {
-    publishes.clear();
-    node_publishes.clear();
-    clients_left.clear();
-    requests.clear();
-    routes_heard.clear();
-    node_routes.clear();
-    full_members.clear();
-    node_barriers.clear();
-    retained_barriers.clear();
-    given_up.clear();
-    payloads.clear();
-  }
+  void clear();
 };
 
 enum class Refusal : std::uint8_t {
@@ -275,6 +263,7 @@ struct WillToMatch {
   std::string record;
   bool by_password = false;  // No certificate has proven the user name.
   access::Grant grant = {};
+  bool is_dropped = false;  // This dead letter must reach nobody.
 };
 
 using Answer = std::variant<Done, Refused, Told, Delivered, RouteTold, RetainedTold, NodeRouteTold,
@@ -294,25 +283,15 @@ struct Answers {
   };
   std::vector<One> all;
 
+  // Appends an answer that the caller fills in.
+  [[nodiscard]] Answer& add(ThreadIndex to, NodeId node);
   template <class Kind>
   void tell(ThreadIndex to, Kind&& answer, NodeId node = {}) {
-    One& one = all.emplace_back();
-    one.to = to;
-    one.answer = std::forward<Kind>(answer);
-    one.node = node;
+    add(to, node) = std::forward<Kind>(answer);
   }
-  void tell_every(std::uint16_t thread_count, const Answer& answer) {
-    for (std::uint16_t thread = 0; thread < thread_count; ++thread) {
-      tell(ThreadIndex(thread), answer);
-    }
-  }
+  void tell_every(std::uint16_t thread_count, const Answer& answer);
   // Addresses a copy to each thread, because each thread acknowledges separately.
-  void tell_every(std::uint16_t thread_count, RoutesTold routes) {
-    for (std::uint16_t thread = 0; thread < thread_count; ++thread) {
-      routes.to = ThreadIndex(thread);
-      tell(routes.to, routes);
-    }
-  }
+  void tell_every(std::uint16_t thread_count, RoutesTold routes);
 };
 
 }  // namespace godwit::records

@@ -209,4 +209,6 @@ std::size_t Shard::unwritten_bytes() const {
   return writer_.size_bytes() + bodies_.unwritten_bytes() + outboxes_.unwritten_bytes();
 }
 
+void Shard::tell(Event event) { effects_->events.push_back(std::move(event)); }
+
 }  // namespace godwit::shard

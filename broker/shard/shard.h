@@ -233,7 +233,7 @@ class Shard {
   void arrived(const records::OutboxRow& row);
   void complete_qos2(DurableSession& session, mqtt::PacketId packet_id);
   void fail_with(std::string text);
-  void tell(Event event) { effects_->events.push_back(std::move(event)); }
+  void tell(Event event);
 
   ShardSetup setup_;
   records::Keys keys_;

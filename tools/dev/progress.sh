@@ -5,9 +5,9 @@
 # because the estimate follows the speed of the machine as soon as objects are finished.
 usual_seconds() {
   case "$1" in
-    */batches/cold/api.cc.o) say 75 ;;
-    broker/admin/*/batches/* | broker/node/* | */room_shard_server_* | proto/*) say 38 ;;
-    broker/cli/*/batches/* | broker/config/* | broker/front/* | broker/net/* | broker/shard/*) say 25 ;;
+    */cold/api.cc.o | */room_shard_server_*) say 70 ;;
+    */cold/commands.cc.o | */data_path.cc.o | broker/front/*/rest.cc.o | broker/net/*) say 50 ;;
+    broker/admin/*/batches/* | broker/node/* | broker/config/* | broker/shard/* | proto/*) say 35 ;;
     base/* | storage/CMakeFiles/* | broker/mqtt/* | broker/session/* | broker/access/crypto/*) say 4 ;;
     */batches/*) say 13 ;;
     *) say 1 ;;

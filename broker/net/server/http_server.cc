@@ -29,7 +29,7 @@ using AnyAcceptor = asio::basic_socket_acceptor<asio::generic::stream_protocol>;
 
 // Accepting pauses this long after accept() has failed for lack of descriptors.
 constexpr auto kHttpExhaustedPause = std::chrono::milliseconds(100);
-constexpr std::size_t kAcceptsMax = 32;
+constexpr std::size_t kHttpAcceptsMax = 32;
 constexpr Duration kSweepMax = std::chrono::seconds(1);
 
 }  // namespace
@@ -39,7 +39,7 @@ struct HttpServer::Parts {
         MetricSheet& metrics)
       : service(its_service),
         exchanges(settings, service, std::move(handler), metrics),
-        accepts_max(std::min(settings.connections_max / 8, kAcceptsMax)),
+        accepts_max(std::min(settings.connections_max / 8, kHttpAcceptsMax)),
         sweep_period(
             std::min({kSweepMax, settings.idle_deadline / 4, settings.request_deadline / 4})) {}
 

@@ -2,4 +2,4 @@
 add_simulator(cluster_scenarios
   SOURCES edge_scenarios.cc group_scenarios.cc judge_scenarios.cc lease_scenarios.cc level_scenarios.cc main.cc
           outage_scenarios.cc spread_scenarios.cc takeover_scenarios.cc worker_scenarios.cc
-  MAY_USE clients_testkit testkit)
+  MAY_USE broker_worlds testkit)

@@ -8,6 +8,6 @@ int main(int count, char** values) {
       {.name = "godwit_server_sim",
        .about = "Three nodes with replicas of the same shards, which fall behind and come back",
        .run = [](std::uint64_t seed, bool /*readable*/) {
-         return godwit::shard_server::run_world(seed);
+         return godwit::shard_server::server_sim::run_world(seed);
        }});
 }

@@ -6,7 +6,7 @@
 #include "tests/testkit/cluster_traffic.h"
 #include "tests/testkit/server_cluster.h"
 
-namespace godwit::shard_server {
+namespace godwit::shard_server::server_sim {
 namespace {
 
 constexpr int kSteps = 400;
@@ -149,4 +149,4 @@ class World {
 
 testkit::SeedOutcome run_world(std::uint64_t seed) { return World(seed).run(); }
 
-}  // namespace godwit::shard_server
+}  // namespace godwit::shard_server::server_sim

@@ -11,8 +11,8 @@
 
 #include "tests/testkit/seeds.h"
 
-namespace godwit::shard_server {
+namespace godwit::shard_server::server_sim {
 
 [[nodiscard]] testkit::SeedOutcome run_world(std::uint64_t seed);
 
-}  // namespace godwit::shard_server
+}  // namespace godwit::shard_server::server_sim

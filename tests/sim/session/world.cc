@@ -1,10 +1,15 @@
 #include "tests/sim/session/world.h"
 
+#include <random>
+#include <set>
+#include <string>
+
 #include <fmt/format.h>
 
 #include <memory>
 #include <utility>
 
+#include "tests/sim/session/clients.h"
 #include "tests/sim/session/judge.h"
 
 namespace godwit::shard_server {

@@ -10,11 +10,8 @@
 // admitted while a former owner could act (I7). No session was lost (I9).
 #pragma once
 
-#include <random>
-#include <set>
-#include <string>
+#include <cstdint>
 
-#include "tests/sim/session/clients.h"
 #include "tests/testkit/seeds.h"
 
 namespace godwit::shard_server {
