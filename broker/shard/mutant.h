@@ -57,6 +57,7 @@ enum class Mutant : std::uint32_t {
   // tests/sim/scenarios finds these bugs.
   kStraightNeverCounts = 642,  // A group never learns what a member has got straight.
   kStraightIsLost = 645,       // A message that comes straight to a member without room is lost.
+  kKeyIsAnsweredEarly = 664,   // The next request can overtake one with an Idempotency-Key.
 };
 
 }  // namespace godwit::shard

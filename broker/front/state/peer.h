@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include "broker/mqtt/text/http_names.h"
 
 namespace godwit::front {
 
@@ -17,7 +18,7 @@ enum class PeerKind : std::uint8_t {
 };
 
 // The client ids of each gateway's local clients begin with one of these texts.
-inline constexpr std::string_view kHttpClientPrefix = "$http/";
+using mqtt::kHttpClientPrefix;
 inline constexpr std::string_view kCoapClientPrefix = "$coap/";
 inline constexpr std::string_view kAmqpClientPrefix = "$amqp/";
 // In the CONNACK for a local client, this User Property has the user that an authenticator has

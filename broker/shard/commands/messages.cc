@@ -254,7 +254,9 @@ void Shard::operator()(const records::Qos2Receive& receive) {
     }
   }
   // MQTT-4.3.3-10: a repeat is answered and not published again.
-  tell(Qos2Received{session->owner(), receive.packet_id});
+  if (!session->withholds_pubrec(receive.packet_id) || planted(Mutant::kKeyIsAnsweredEarly)) {
+    tell(Qos2Received{session->owner(), receive.packet_id});
+  }
 }
 
 void Shard::send(const records::Destinations& destinations, const records::OutboxRow& row,
@@ -361,7 +363,10 @@ void Shard::arrived(const records::OutboxRow& row) {
   if (found == session->received_qos2.end() || found->second.waiting == 0) {
     return;
   }
-  --found->second.waiting;
+  const bool was_withheld = session->withholds_pubrec(row.packet_id);
+  if (--found->second.waiting == 0 && was_withheld && session->connected()) {
+    tell(Qos2Received{session->owner(), row.packet_id});
+  }
   if (found->second.released && found->second.waiting == 0) {
     complete_qos2(*session, row.packet_id);
   } else {

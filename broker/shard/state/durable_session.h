@@ -10,6 +10,7 @@
 
 #include "base/containers/fifo.h"
 #include "broker/mqtt/text/connector_names.h"
+#include "broker/mqtt/text/http_names.h"
 #include "broker/records/rows/row.h"
 #include "broker/routing/topic_index.h"
 #include "broker/session/subscription_list.h"
@@ -93,6 +94,13 @@ struct DurableSession {
   }
   [[nodiscard]] bool is_connector() const {
     return row.is_counted && row.user_name == mqtt::kConnectorUser;
+  }
+  // The session of an HTTP key never gets to its PUBCOMP. So its PUBREC waits until the message has
+  // reached all destinations, or the sender's next message could overtake it (ADR 0035).
+  [[nodiscard]] bool withholds_pubrec(mqtt::PacketId id) const {
+    const auto found =
+        mqtt::is_of_http_key(row.client_id) ? received_qos2.find(id) : received_qos2.end();
+    return found != received_qos2.end() && found->second.waiting > 0;
   }
   [[nodiscard]] Owner owner() const { return {row.attachment, row.connection, number, row.epoch}; }
   [[nodiscard]] Fence fence_of(const records::Former& former) const {

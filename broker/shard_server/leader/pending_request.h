@@ -15,9 +15,14 @@ struct Goal {
   // A batch of retained messages is done when this session's queue is empty again, so that the
   // reader of those messages is no faster than the client.
   std::optional<records::SessionNumber> fills;
-  // A PUBREL from a shard client is done when its exchange is complete, because a shard client
-  // resends only requests that are not done.
-  std::optional<records::Qos2Release> releases;
+  // A PUBREL or QoS 2 PUBLISH from a shard client is done when the shard has answered it, because a
+  // shard client resends only requests that are not done.
+  struct Exchange {
+    records::Owned by;
+    mqtt::PacketId packet_id;
+    bool is_release;
+  };
+  std::optional<Exchange> exchange;
   // An Open from a shard client is done when this connection has been told the result, for the
   // same reason (AttachedProcess::pending_opens).
   std::optional<records::ConnectionNumber> opens;

@@ -25,7 +25,11 @@ Goal goal_of(const records::Command& command, NodeId asker) {
   }
   if (const auto* release = std::get_if<records::Qos2Release>(&command);
       release != nullptr && asker != NodeId()) {
-    goal.releases = *release;
+    goal.exchange = {release->by, release->packet_id, true};
+  }
+  if (const auto* receive = std::get_if<records::Qos2Receive>(&command);
+      receive != nullptr && asker != NodeId()) {
+    goal.exchange = {receive->by, receive->packet_id, false};
   }
   if (const auto* open = std::get_if<records::Open>(&command);
       open != nullptr && asker != NodeId() && !planted(Mutant::kOpenDoneTooEarly)) {
@@ -113,13 +117,16 @@ bool Replies::is_under_way(const Goal& goal) const {
     return is_under_way(*goal.arrival);
   }
   shard::Sessions& sessions = replica_.shard().sessions();
-  if (goal.releases) {
-    const shard::DurableSession* session = sessions.find(goal.releases->by);
+  if (goal.exchange) {
+    const shard::DurableSession* session = sessions.find(goal.exchange->by);
     if (session == nullptr) {
       return false;
     }
+    if (!goal.exchange->is_release) {
+      return session->withholds_pubrec(goal.exchange->packet_id);
+    }
     // If the id is present but not released, the client has used it for a new message.
-    const auto found = session->received_qos2.find(goal.releases->packet_id);
+    const auto found = session->received_qos2.find(goal.exchange->packet_id);
     return found != session->received_qos2.end() && found->second.released;
   }
   const shard::DurableSession* session = goal.fills ? sessions.find(*goal.fills) : nullptr;

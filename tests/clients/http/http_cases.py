@@ -235,6 +235,10 @@ class HttpCases(WithClients, BrokerTest):
             self.expect_only(topic, client, "x")
 
         self.for_both(check)
+        path = f"/v1/topics/{self.listener()[0]}"
+        for request in ("POST", f"{path}?qos=0", b"x"), ("PUT", path, b"x"), ("DELETE", path, None), ("DELETE", "/v1/queues/keyed", None):
+            answer = self.door.request(*request, {"Idempotency-Key": "k"})
+            self.assertEqual((answer.status // 100, answer.fields["Godwit-Ignored"]), (2, "Idempotency-Key"))
 
     # --- spellings ---
 

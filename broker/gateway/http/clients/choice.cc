@@ -12,6 +12,7 @@
 #include "broker/gateway/http/clients/queue_reader.h"
 #include "broker/gateway/http/clients/value_reader.h"
 #include "broker/http/conditions.h"
+#include "broker/mqtt/text/http_names.h"
 
 namespace godwit::door {
 
@@ -57,9 +58,9 @@ Result<Responder*, Problem> log_in(const gateway::Caller& caller, client::Client
               : fail(problem_of(made.error()));
 }
 
-// Every node computes the same name. No queue has it, because it has a dot.
+// Every node computes the same name.
 std::string name_of_key(const Request& request) {
-  std::string name = "key.";
+  std::string name(mqtt::kHttpKeyPrefix);
   for (std::uint64_t half = 0; half < 2; ++half) {
     std::uint64_t hash = siphash({0, half}, as_bytes(request.call.idempotency_key));
     hash = siphash({hash, half}, as_bytes(request.call.name));
@@ -139,7 +140,7 @@ std::uint32_t take_key(Connection& connection, const http::Request& request,
   const std::string_view key = request.field(http::kIdempotencyKey);
   const auto seconds =
       std::min<std::uint32_t>(Limits::kKeyTime.count(), settings.limits.session_expiry_seconds_max);
-  // A held QoS 2 id is confirmed before its message is in its place, which a retained one must be.
+  // A retained message must be in its place at the answer. A leader up to 0.3.0 answers sooner.
   if (key.empty() || !call.publishes() || call.retain || call.qos == mqtt::Qos::kAtMostOnce ||
       settings.offers.maximum_qos != mqtt::Qos::kExactlyOnce || seconds == 0) {
     return 0;
