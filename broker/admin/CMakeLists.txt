@@ -22,7 +22,7 @@ add_room(admin
           agent/questions.h agent/scans.h agent/stored_access.h agent/trace_logs.h agent/visits.h
           agent/shard_answers.h agent/shard_questions.h api/level_rise.h api/shard_reader.h
           api/api.h api/arguments.h api/call.h api/continuation.h api/openapi.h api/route.h
-          api/masked_urls.h api/connectors/reservation.h
+          api/masked_urls.h api/connectors/letter_step.h api/connectors/reservation.h api/routes/retained_routes.h
           api/connectors/connector_changes.h api/connectors/letter.h api/connectors/letter_queue.h
           api/connectors/letter_sweep.h api/connectors/requeues.h api/connectors/survey.h
           api/routes/explanation.h api/routes/lookup.h api/routes/publishing.h

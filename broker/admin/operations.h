@@ -79,6 +79,8 @@ struct ClusterFacts {
   std::optional<ClusterOutage> outage = {};
   // `godwit cluster raise-level` would reach this level now, also on a standalone node.
   std::optional<std::uint32_t> available_level = {};
+  std::optional<std::uint32_t> next_level =
+      {};                        // It is the lowest level that this rise would bring.
   std::string role = "storage";  // That of the local node: "storage" or "edge".
   // Their positions follow those of `nodes`, and they have no disk and no replicas.
   std::vector<MemberFacts> edge_nodes = {};

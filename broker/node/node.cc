@@ -111,6 +111,7 @@ Node::Node(config::Loaded loaded, const Needs& needs, std::unique_ptr<ShardStore
                   },
               .can_store_grants =
                   [this] { return shards_->cluster().has(membership::Feature::kGrants); },
+              .lack_of_grants = describe_lack(membership::Feature::kGrants),
               .listener_names = config::listener_names(config_.listeners),
               .directory = config_.has_disk() ? config_.storage.directory : ""}),
       spans_(config_, files_.tracing_ca, needs.clock, needs.sink),
@@ -135,17 +136,12 @@ Result<std::unique_ptr<Node>, Problems> Node::build(config::Loaded loaded, const
   // The shards queue without regard to dead letters until LiveAccess knows more. The fronts check
   // each delivery again.
   auto& policy = loaded.files.access.policy;
-  auto shards =
-      NodeShards::load(**store, loaded.config, *policy->with(access::DeadLetters::kUnknown),
-                       Log(needs.sink.of(LogRoom::kShards)));
+  auto shards = NodeShards::load(**store, loaded.config, *policy->with_dead_letters(false),
+                                 Log(needs.sink.of(LogRoom::kShards)));
   if (!shards) {
     return fail(std::move(shards.error()));
   }
-  const bool needs_letters = (*shards)->cluster().has(membership::Feature::kQueueChoices) &&
-                             !plan_connectors(loaded.config, {}).empty();
-  policy =
-      policy->with(needs_letters || (*shards)->has_letter_queue() ? access::DeadLetters::kInUse
-                                                                  : access::DeadLetters::kUnknown);
+  policy = policy->with_dead_letters((*shards)->has_letter_queue());
   make_room_for_retained(loaded, **shards, Log(needs.sink));
   if (!(*store)->plan().is_alone()) {
     if (auto listens = (*shards)->listen(loaded.config.cluster, loaded.files.certificates.cluster,
@@ -180,6 +176,9 @@ void Node::build_io_shares() {
   amqp_.add_relay(settings.thread.gateways);
   settings.front.logins = &logins_;
   settings.front.own_records = &access_;
+  settings.front.leaders_go_by_user = [this] {
+    return shards_->cluster().has_member_with_fixed_names();
+  };
   settings.front.stages = {&needs_.clock, spans_.sink(), config_.tracing.untraced_one_in};
   settings.front.shards = shards_->settings();
   // A publish that waits for the disk may be copied to every shard.
@@ -237,10 +236,11 @@ void Node::build_administration(config::Origins origins) {
   const std::uint16_t front =
       net::first_thread_for_clients(config_.io_threads, config_.shard_threads);
   connectors_ = std::make_unique<Connectors>(
-      config_, Connectors::Needs{needs_.clock, log_, *shards_, access_, service_,
-                                 *mailboxes()[front], [this](const auto& done) {
-                                   administration_->api().reserve_for_dead_letters(done);
-                                 }});
+      config_,
+      Connectors::Needs{needs_.clock, log_, *shards_, access_, service_, *mailboxes()[front],
+                        [this](admin::LetterStep step, const auto& done) {
+                          administration_->api().prepare_letters(step, done);
+                        }});
   operations_ = std::make_unique<NodeOperations>(
       sheets(), [this] { return health(); }, [this] { return cluster_page(); },
       [this](MetricSheet& sheet) {
@@ -302,6 +302,7 @@ admin::ClusterFacts Node::cluster_page() const {
   page.rebalancing = steering_ != nullptr && steering_->is_rebalancing();
   if (store_->plan().is_alone() && shards_->cluster().level() < membership::kNewestLevel) {
     page.available_level = membership::kNewestLevel;
+    page.next_level = shards_->cluster().level() + 1;
   }
   return page;
 }
@@ -314,10 +315,10 @@ void Node::guard_access(bool knows_all_shards) {
     gate_.close();
     access_.set_incomplete(true);
   }
-  opens_gate_ = knows_all_shards;
-  if (opens_gate_) {
+  if (knows_all_shards) {
     connectors_->start();
   }
+  opens_gate_ = knows_all_shards && (gate_.is_open() || connectors_->knows_letter_topics());
   if (opens_gate_ && !gate_.is_open()) {
     access_.when_in_force([this] {
       access_.set_incomplete(false);

@@ -113,6 +113,47 @@ class OneNode(NamesTest):
         self.wait(lambda: self.node.metric("godwit_dead_letters_lost_total") > 0, "the count")
         reader.expect_silence()
 
+    def test_a_will_that_is_due_during_the_search_arrives(self):
+        self.absent(self.node, "reader", "$dead/#")
+        self.connected(self.node, "w", will=mqtt.Will("$dead/w", b"gone", qos=1), **KEPT)
+        self.node.kill()
+        self.serve(LETTERS)
+        self.wait_for_event(self.node, "connector_alarm")
+        self.assertEqual(self.connected(self.node, "reader", **KEPT).receive_message().payload, b"gone")
+
+    def prepare_a_letter_for_the_start(self):
+        """After a kill, a will pushes a message out of a queue. A retained message holds the topics."""
+        self.assertEqual(self.publish("$dead/kept", retain=True), 0)
+        self.serve(LETTERS)
+        self.absent(self.node, "tiny", "t")
+        self.connected(self.node, "w", will=mqtt.Will("t", b"gone", qos=1), **KEPT)
+        self.wait(lambda: not self.admin.client("tiny")["session"]["connected"], "the absence")
+        self.assertEqual(self.publish("t"), 0)
+
+    def test_a_letter_from_before_a_refusal_reaches_no_client(self):
+        self.prepare_a_letter_for_the_start()
+        self.absent(self.node, "reader", "$dead/+/t")
+        self.node.kill()
+        self.serve(LETTERS)
+        self.wait(lambda: self.node.metric("godwit_dead_letters_lost_total") == 1, "the count")
+        self.connected(self.node, "reader", **KEPT).expect_silence()
+
+    def test_a_letter_from_before_the_reservation_waits_for_its_queue(self):
+        self.prepare_a_letter_for_the_start()
+        self.assertEqual(self.publish("$dead/kept", b"", retain=True), 0)
+        self.node.kill()
+        self.serve(LETTERS)
+        self.wait(lambda: len(self.admin.items("/dead-letters")) == 1, "the letter")
+
+    def test_letters_flow_if_their_queue_was_only_in_the_log_at_a_kill(self):
+        self.serve(LETTERS)
+        self.wait(lambda: self.admin.items("/subscribers", topic="$dead/a/b"), "the queue of dead letters")
+        self.absent(self.node, "tiny", "t")
+        self.node.kill()
+        self.serve(LETTERS)
+        self.assertEqual([self.publish("t"), self.publish("t")], [0, 0])
+        self.wait(lambda: self.admin.items("/dead-letters"), "the letter")
+
     def test_no_client_can_pass_for_a_connector_or_harm_one(self):
         self.serve(LETTERS)
         self.hook.answer = 503

@@ -51,6 +51,7 @@ FrontWorld::FrontWorld(const WorldOptions& options)
                                         .memory_budget_bytes = options.memory_budget_bytes,
                                         .logins = options.logins,
                                         .stages = {&clock_, options.spans, options.untraced_one_in},
+                                        .queue_rules = options.queue_rules,
                                         .client_events = options.client_events,
                                         .memory_use = memory_use,
                                         .rates = options.rates,

@@ -67,6 +67,7 @@ struct WorldOptions {
   const WorldProcess* process = nullptr;
   session::SpanSink* spans = nullptr;  // This field and the next are those of front::StageSettings.
   std::uint32_t untraced_one_in = 0;
+  std::vector<front::QueueRule> queue_rules = {};
   bool client_events = false;
   std::shared_ptr<const front::RatePlan> rates = nullptr;
 };

@@ -371,9 +371,9 @@ std::shared_ptr<const Policy> Policy::behind(const Policy& first) const {
   return std::shared_ptr<const Policy>(new Policy(std::move(rules)));
 }
 
-std::shared_ptr<const Policy> Policy::with(DeadLetters dead_letters) const {
+std::shared_ptr<const Policy> Policy::with_dead_letters(bool are_in_use) const {
   auto policy = std::make_shared<Policy>(*this);
-  policy->dead_letters_ = dead_letters;
+  policy->has_dead_letters_ = are_in_use;
   return policy;
 }
 

@@ -49,14 +49,6 @@ struct Decision {
   std::vector<std::string> sources = {};  // The rule rests on these claims of the grant.
 };
 
-// Where dead letters are in use, only the broker publishes below $dead/, and a reader needs the
-// right to the original topic too.
-enum class DeadLetters : std::uint8_t {
-  kInUse,
-  kUnused,   // The topics are like any others, so no letter may be published there.
-  kUnknown,  // The node starts. Neither a client's will nor a letter may be lost meanwhile.
-};
-
 class Policy {
  public:
   // Reports all errors at once, each with file and line.
@@ -66,10 +58,10 @@ class Policy {
   [[nodiscard]] static std::shared_ptr<const Policy> allow_all();
   // Returns a policy that asks the rules of `first` before those of this policy.
   [[nodiscard]] std::shared_ptr<const Policy> behind(const Policy& first) const;
-  // A new policy presumes that dead letters are in use.
-  [[nodiscard]] std::shared_ptr<const Policy> with(DeadLetters dead_letters) const;
-  [[nodiscard]] DeadLetters dead_letters() const { return dead_letters_; }
-  [[nodiscard]] bool has_dead_letters() const { return dead_letters_ == DeadLetters::kInUse; }
+  // Where dead letters are in use, only the broker publishes below $dead/, and a reader needs the
+  // right to the original topic too. A new policy presumes that they are.
+  [[nodiscard]] std::shared_ptr<const Policy> with_dead_letters(bool are_in_use) const;
+  [[nodiscard]] bool has_dead_letters() const { return has_dead_letters_; }
   // Says whether this is the allow_all() policy, which applies without a rule file. A grant
   // may still restrict its holder.
   [[nodiscard]] bool allows_all() const;
@@ -90,7 +82,7 @@ class Policy {
   struct Rules;
   explicit Policy(std::shared_ptr<const Rules> rules);
   std::shared_ptr<const Rules> rules_;
-  DeadLetters dead_letters_ = DeadLetters::kInUse;
+  bool has_dead_letters_ = true;
 };
 
 }  // namespace godwit::access

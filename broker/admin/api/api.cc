@@ -196,9 +196,9 @@ void Api::serve_edge(RelayQuestion question,
   }
 }
 
-void Api::reserve_for_dead_letters(const std::function<void(Outcome<void>)>& done) {
-  if (!workers_.post([this, done] {
-        done(admin::reserve_for_dead_letters(Call(needs_.agent, {}, Json::object())));
+void Api::prepare_letters(LetterStep step, const LetterStepDone& done) {
+  if (!letter_steps_.post([this, step, done] {
+        done(take_letter_step(Call(needs_.agent, {}, Json::object()), step));
       })) {
     done(too_busy());
   }

@@ -12,6 +12,7 @@
 #include "base/telemetry/log.h"
 #include "base/telemetry/metrics.h"
 #include "broker/admin/agent/agent.h"
+#include "broker/admin/api/connectors/letter_step.h"
 #include "broker/admin/api/route.h"
 #include "broker/admin/handlers.h"
 #include "broker/admin/workers.h"
@@ -44,11 +45,13 @@ class Api final : public http::Service {
   [[nodiscard]] Response refuse(const http::Refusal& refusal) override;
   void serve(Request request, const http::Peer& peer, std::function<void(Response)> reply) override;
 
-  // Reserves the names of dead letters without a request. Any thread may call `done`.
-  void reserve_for_dead_letters(const std::function<void(Outcome<void>)>& done);
+  void prepare_letters(LetterStep step, const LetterStepDone& done);
 
   // Returns when no handler runs. The owner calls it after Visits::stop.
-  void stop() { workers_.stop(); }
+  void stop() {
+    workers_.stop();
+    letter_steps_.stop();
+  }
 
  private:
   struct Admitted {
@@ -72,6 +75,8 @@ class Api final : public http::Service {
   std::mutex metrics_mutex_;  // Several threads write the counters.
   std::map<std::string_view, Metric*> outcomes_;
   Workers workers_{"admin"};
+  // Requests for connectors wait for these steps, and may have taken all other threads.
+  Workers letter_steps_{"admin"};
 };
 
 }  // namespace godwit::admin

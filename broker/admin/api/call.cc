@@ -54,6 +54,7 @@ Gathered<std::string> Call::exchange(const Envelope& question, const std::string
                                               ? "It runs a version without administration."
                                               : "It cannot be reached."});
     } else if (envelope->status != 0) {
+      all.has_problem = true;
       all.is_gone = all.is_gone || envelope->status == kGone.status;
       all.missing.push_back({member.name, std::move(envelope->body)});
     } else {

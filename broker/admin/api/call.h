@@ -53,7 +53,8 @@ template <class Reply>
 struct Gathered {
   std::vector<std::pair<std::string, Reply>> replies;  // Each has the name of its node.
   std::vector<Missing> missing;
-  bool is_gone = false;  // A node has reported the problem kGone.
+  bool is_gone = false;      // A node has reported the problem kGone.
+  bool has_problem = false;  // A missing node has answered, with any problem.
 };
 
 class Call {
@@ -88,7 +89,7 @@ class Call {
                                                        Duration time = kAnswerTime) const {
     const Gathered<std::string> texts =
         exchange({std::string(Fields<Question>::kName), text_of(json_of(question))}, only, time);
-    Gathered<typename Question::Reply> all{{}, texts.missing, texts.is_gone};
+    Gathered<typename Question::Reply> all{{}, texts.missing, texts.is_gone, texts.has_problem};
     for (const auto& [node, answer] : texts.replies) {
       if (auto reply = parse_as<typename Question::Reply>(answer)) {
         all.replies.emplace_back(node, *std::move(reply));

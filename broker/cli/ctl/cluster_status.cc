@@ -114,7 +114,7 @@ std::string level_hint(const admin::ClusterFacts& page) {
   // A script for an earlier version waits for the level that was the newest then.
   std::string lower;
   for (const membership::LevelRow& row : membership::kLevels) {
-    if (page.level > 0 && row.level > std::max(page.level, membership::kChangesLevel) &&
+    if (page.next_level && row.level >= *page.next_level && row.level > membership::kChangesLevel &&
         row.level < *page.available_level) {
       lower += fmt::format("Feature level {} is available. ", row.level);
     }

@@ -5,6 +5,7 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -144,6 +145,8 @@ struct FrontSettings {
   // All fronts of a node have the same object. `rates` needs it.
   std::shared_ptr<RateLedger> rate_ledger = nullptr;
   std::vector<std::string> listener_names = {};
+  // This port says whether some leader may tell a connector from a client only by the user.
+  std::function<bool()> leaders_go_by_user = nullptr;
 
   [[nodiscard]] std::string_view listener_name(std::uint16_t number) const {
     return number < listener_names.size() ? listener_names[number] : std::string_view();

@@ -32,17 +32,31 @@ records::QueueChoices choices_for(const PendingConnect& connect, const QueueLimi
           .takes_nothing = connect.takes_nothing};
 }
 
+// Returns a text for the refusal if a shard would take this client for a connector.
+std::string_view why_taken_for_connector(const Connection& connection,
+                                         const PendingConnect& connect,
+                                         const FrontSettings& settings) {
+  if (connect.principal.user_name != mqtt::kConnectorUser || connect.own_queue) {
+    return {};
+  }
+  if (settings.leaders_go_by_user && settings.leaders_go_by_user()) {
+    return "this user name is reserved while a node of 0.3.0 runs";
+  }
+  return choices_for(connect, queue_for(connection, connect, settings)).is_counted
+             ? "when_full and dead_letters are not offered to this user name"
+             : "";
+}
+
 }  // namespace
 
 void SessionOpens::begin(Connection& connection, std::unique_ptr<PendingConnect> connect,
                          std::uint64_t epoch, Instant now) {
   needs_.client_ids.begin_open(connect->key, epoch);
-  // A shard takes a counted session of this user for that of a connector.
-  if (connect->principal.user_name == mqtt::kConnectorUser && !connect->own_queue &&
-      choices_for(*connect, queue_for(connection, *connect, needs_.settings)).is_counted) {
+  if (const auto why = why_taken_for_connector(connection, *connect, needs_.settings);
+      !why.empty()) {
     needs_.client_ids.cancel_open(connect->key);
     needs_.lifecycle.refuse(connection, connect->key.client_id.view(), ReasonCode::kNotAuthorized,
-                            "when_full and dead_letters are not offered to this user name");
+                            why);
     return;
   }
   connection.state = AwaitShard{std::move(connect)};
@@ -131,7 +145,7 @@ void SessionOpens::opened(ShardId shard, const records::Opened& opened, Instant 
       choices_for(*connect, queue_for(*connection, *connect, needs_.settings)).is_counted) {
     needs_.log.client_event(LogLevel::kWarn, "queue_rule_ignored",
                             {{"client", connect->key.client_id},
-                             {"detail", "when_full and dead_letters need feature level 3"}});
+                             {"detail", "when_full and dead_letters need a higher feature level"}});
   }
   std::unique_ptr<InShard> in_shard;
   const bool is_clustered = needs_.settings.shards.is_clustered;

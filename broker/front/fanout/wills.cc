@@ -50,8 +50,7 @@ void Wills::match(const records::WillToMatch& will, Instant now) {
   const access::Principal principal{record.tenant, will.user_name, will.grant};
   records::WillFire fire{.session = will.session, .will = will.will};
   if (records::is_dead_letter(will)) {
-    // While clients hold these topics, nothing guards a letter. The shard counts it as lost.
-    if (needs_.policy.dead_letters() != access::DeadLetters::kUnused) {
+    if (!will.is_dropped) {
       needs_.probe.show({}, publish);
       fire.destinations = needs_.fanout.destinations(publish, source_of(record, now));
     }
@@ -89,14 +88,13 @@ void Wills::publish_at_stop(std::span<const records::WillToMatch> waiting, Insta
   for (const records::WillToMatch& will : waiting) {
     const records::MessageRecord record = read_record(will.record);
     const access::Principal principal{record.tenant, will.user_name, will.grant};
-    publish_at_stop({{principal, will.client_id, records::is_dead_letter(will)}, will.by_password},
+    publish_at_stop({{principal, will.client_id}, will.by_password},
                     to_publish(record, std::chrono::milliseconds(0)), source_of(record, now));
   }
 }
 
 void Wills::publish_at_stop(const Author& author, mqtt::Publish publish, PublishSource source) {
-  if (author.subject.is_connector ? !needs_.policy.has_dead_letters()
-                                  : !is_allowed(author, publish.topic, source.received)) {
+  if (!is_allowed(author, publish.topic, source.received)) {
     return;
   }
   // E-023: queues in memory end with the process. At QoS 0 the will passes them, and so it reaches

@@ -238,9 +238,7 @@ Chain::Verdict Chain::accept(Link& link, const Login& login, const login::Accept
     return refuse(*link.record, login, Outcome::kRefused, result.error().text);
   }
   if (!needs_.can_store_grants()) {
-    return refuse(*link.record, login, Outcome::kUnavailable,
-                  "authenticators need feature level 3: upgrade all nodes and run `godwit cluster "
-                  "raise-level`");
+    return refuse(*link.record, login, Outcome::kUnavailable, needs_.lack_of_grants);
   }
   link.record->count(Outcome::kAccepted);
   return *std::move(result);

@@ -29,6 +29,7 @@ class Chain final : public net::AuthenticationService {
     const Log& log;
     std::function<bool(std::string_view)> is_local_user;
     std::function<bool()> can_store_grants;
+    std::string lack_of_grants;  // This tells the operator what to do otherwise.
     std::vector<std::string> listener_names;
     std::string directory;  // It is empty on a node without a disk.
   };

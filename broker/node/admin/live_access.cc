@@ -97,13 +97,11 @@ void LiveAccess::apply(Changes changes) {
   if (changes.rules) {
     warn_of(*now->policy);
   }
-  const auto letters =
-      now->stored.reserves(mqtt::kDeadPrefix) ? access::DeadLetters::kInUse : presumed_;
-  if (letters != now->policy->dead_letters()) {
-    now->policy = now->policy->with(letters);
+  const bool has_letters = presumes_letters_ || now->stored.reserves(mqtt::kDeadPrefix);
+  if (has_letters != now->policy->has_dead_letters()) {
+    now->policy = now->policy->with_dead_letters(has_letters);
   }
-  changes.rules =
-      changes.rules || now->policy->has_dead_letters() != before->policy->has_dead_letters();
+  changes.rules = changes.rules || has_letters != before->policy->has_dead_letters();
   now->bans = changes.bans ? now->stored.bans() : before->bans;
   if (changes.users) {
     apply_users(*before, *now, names);
@@ -111,7 +109,7 @@ void LiveAccess::apply(Changes changes) {
   if (changes.rules && !is_incomplete_) {
     needs_.shards.post([policy = now->policy](auto& server) { server.set_policy(*policy); });
   }
-  if (changes.rules || now->policy != before->policy) {
+  if (changes.rules) {
     on_fronts({[policy = now->policy](front::Front& front, front::Turn& turn) {
       front.set_policy(*policy, turn);
     }});
@@ -192,8 +190,8 @@ void LiveAccess::set_incomplete(bool is_incomplete) {
   });
 }
 
-void LiveAccess::presume(access::DeadLetters dead_letters) {
-  if (std::exchange(presumed_, dead_letters) != dead_letters) {
+void LiveAccess::presume_letters(bool are_in_use) {
+  if (std::exchange(presumes_letters_, are_in_use) != are_in_use) {
     apply({});
   }
 }

@@ -44,7 +44,7 @@ class LiveAccess final : public front::OwnRecords {
   // gone. Otherwise they would drop what a missing rule allows, and the sessions of missing users.
   void set_incomplete(bool is_incomplete);
   // Sets what holds at this node while no record reserves $dead/.
-  void presume(access::DeadLetters dead_letters);
+  void presume_letters(bool are_in_use);
   void set_rates(const std::shared_ptr<const front::RatePlan>& rates);
 
  private:
@@ -70,7 +70,7 @@ class LiveAccess final : public front::OwnRecords {
   admin::AccessState files_;  // It has no records.
   std::shared_ptr<const access::Authenticators> of_file_ = needs_.logins.authenticators();
   bool is_incomplete_ = false;
-  access::DeadLetters presumed_ = files_.policy->dead_letters();
+  bool presumes_letters_ = files_.policy->has_dead_letters();
   std::vector<std::string> warnings_;  // These were logged for the rules in force.
 
   mutable std::mutex mutex_;  // Guards the following fields.

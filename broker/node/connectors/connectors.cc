@@ -1,5 +1,6 @@
 #include "broker/node/connectors/connectors.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "broker/config/connectors.h"
@@ -42,7 +43,7 @@ void Connectors::configure(const config::Config& config) {
 }
 
 void Connectors::look() {
-  // Without connectors, a survey can only find the queue of one that other nodes define.
+  // Without connectors, a survey can only find letters, or the queue of another node's connector.
   constexpr Duration kIdle = std::chrono::seconds(10);
   const std::lock_guard lock(mutex_);
   if (!is_started_ || is_stopped_) {
@@ -52,11 +53,11 @@ void Connectors::look() {
     records_ = std::move(records);
     plan_ = plan_connectors(config_, records_->stored.connectors());
   }
-  letter_topics_.look(!plan_.empty() || has_letter_queue_);
+  look_at_letters();
   if (is_surveying_ || (plan_.empty() && slots_.empty() && needs_.clock.now() < idle_until_)) {
     return;
   }
-  idle_until_ = shards_.is_clustered ? needs_.clock.now() + kIdle : kNever;
+  idle_until_ = needs_.clock.now() + kIdle;
   is_surveying_ = true;
   for (auto& [name, slot] : slots_) {
     slot.before_survey();
@@ -70,13 +71,40 @@ void Connectors::look() {
   });
 }
 
+void Connectors::look_at_letters() {
+  constexpr std::uint32_t kLevel = level_of(membership::Feature::kQueueChoices);
+  const ClusterView& cluster = needs_.shards.cluster();
+  const std::uint32_t level = cluster.level();
+  const auto step =
+      letter_topics_.look({.has_record = records_->stored.reserves(mqtt::kDeadPrefix),
+                           .are_needed = level >= kLevel && (!plan_.empty() || has_letters_),
+                           .has_former_level = level == kLevel,
+                           .has_former_member = cluster.has_member_with_fixed_names()},
+                          needs_.clock.now());
+  needs_.access.presume_letters(letter_topics_.are_presumed());
+  if (const auto flow = letter_topics_.flow(needs_.clock.now());
+      std::exchange(letter_flow_, flow) != flow) {
+    needs_.access.when_in_force([this, flow] {
+      needs_.shards.post([flow](auto& server) { server.set_letter_flow(flow); });
+    });
+  }
+  if (step) {
+    needs_.prepare_letters(*step, [this, asked = *step](const admin::Outcome<bool>& outcome) {
+      needs_.service.post([this, asked, outcome] {
+        letter_topics_.take(asked, outcome, needs_.clock.now());
+        look();
+      });
+    });
+  }
+}
+
 void Connectors::follow(const Survey& survey) {
   const std::lock_guard lock(mutex_);
   is_surveying_ = false;
   if (is_stopped_) {
     return;
   }
-  has_letter_queue_ = has_letter_queue_ || survey.queues.contains(kLettersName);
+  has_letters_ = survey.has_letters;
   for (const auto& [name, planned] : plan_) {
     slots_.try_emplace(name, name, surroundings_);
   }

@@ -30,7 +30,7 @@ class Connectors final : public connector::Control {
     LiveAccess& access;
     net::ServiceThread& service;
     net::IoMailbox& front;
-    LetterTopics::Reserve reserve;
+    std::function<void(admin::LetterStep, const admin::LetterStepDone&)> prepare_letters;
   };
   Connectors(const config::Config& config, const Needs& needs);
 
@@ -40,6 +40,7 @@ class Connectors final : public connector::Control {
   void configure(const config::Config& config);
   // Call this every second, and in a cluster ten times as often.
   void look();
+  [[nodiscard]] bool knows_letter_topics() const { return letter_topics_.are_known(); }
   // Returns when all threads of connectors have ended.
   void stop();
   // The sheet is valid until the service thread does something else.
@@ -51,6 +52,7 @@ class Connectors final : public connector::Control {
   [[nodiscard]] Result<void> test(std::string_view name) override;
 
  private:
+  void look_at_letters();
   void follow(const Survey& survey);
   [[nodiscard]] ConnectorSlot::Facts facts_of(const std::string& name, const Survey& survey) const;
 
@@ -58,9 +60,9 @@ class Connectors final : public connector::Control {
   const front::ShardSettings shards_;
   const runner::Surroundings surroundings_;
   std::shared_ptr<const admin::AccessState> records_;  // The plan was made from these.
-  LetterTopics letter_topics_{{needs_.clock, needs_.shards.cluster(), needs_.access, needs_.service,
-                               needs_.reserve, [this] { look(); }}};
-  bool has_letter_queue_ = needs_.shards.has_letter_queue();
+  LetterTopics letter_topics_{needs_.shards.has_letter_queue()};
+  std::optional<records::LetterFlow> letter_flow_;  // The shards were told this.
+  bool has_letters_ = false;                        // This is from the last survey.
   bool is_started_ = false;
   bool is_surveying_ = false;
   Instant idle_until_;

@@ -32,6 +32,7 @@ Survey take_survey(shard_server::ShardServer& server, std::span<const std::strin
     }
     survey.led.insert(local.id);
     shard::Shard& shard = local.replica->shard();
+    survey.has_letters = survey.has_letters || shard.wills().letter_bytes() > 0;
     for (const std::string& name : planned) {
       const auto* holder =
           shard.sessions().find(TenantId(), std::string(mqtt::kConnectorPrefix) + name);

@@ -320,6 +320,7 @@ admin::ClusterFacts describe_cluster(const ClusterKnowledge& facts, Instant now)
   if (facts.state && page.level < membership::kNewestLevel &&
       !hindrance_of_rising(*facts.state, facts.peers, membership::kNewestLevel)) {
     page.available_level = membership::kNewestLevel;
+    page.next_level = page.level + 1;
   }
   if (const auto& wait = facts.wait) {
     page.waits_for = {std::string(name_of(wait->obstacle)), wait->address,
@@ -402,6 +403,13 @@ void ClusterView::ask_for(const membership::Removal& removal) {
 void ClusterView::set_rebalancing(records::Rebalancing rebalancing) {
   const std::lock_guard lock(mutex_);
   rebalancing_ = std::move(rebalancing);
+}
+
+bool ClusterView::has_member_with_fixed_names() const {
+  constexpr std::uint32_t kItsLevel = level_of(membership::Feature::kConnectors);
+  return level() == kItsLevel && std::ranges::any_of(snapshot()->peers, [](const auto& peer) {
+           return peer.second.report.known_level == kItsLevel;
+         });
 }
 
 }  // namespace godwit::node

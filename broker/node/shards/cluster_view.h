@@ -82,6 +82,9 @@ class ClusterView {
   void reach_level(std::uint32_t level) { level_ = std::max(level_.load(), level); }
   [[nodiscard]] std::uint32_t level() const { return level_; }
   [[nodiscard]] bool has(membership::Feature feature) const { return has_feature(level_, feature); }
+  // Says whether 0.3.0 runs here and may have connectors. It reserves their names in its fronts,
+  // and relies on the other nodes to do the same. Any thread may ask.
+  [[nodiscard]] bool has_member_with_fixed_names() const;
   // Returns true if, by gossip, no majority of the nodes has disk space for published messages.
   [[nodiscard]] bool is_full() const { return is_full_; }
   // Returns true if, by gossip, the other nodes could store what this node has no space for.

@@ -144,6 +144,9 @@ Result<std::unique_ptr<NodeShards>, Problems> NodeShards::load(ShardStore& store
     return fail(std::move(added.error()));
   }
   shards->shard_server_.set_policy(policy);
+  if (!shards->has_letter_queue()) {
+    shards->shard_server_.set_letter_flow(records::LetterFlow::kWait);  // See LetterTopics.
+  }
   if (store.plan().is_alone()) {
     shards->settle();
   } else if (config.limits.session.codec.maximum_packet_size > config::kClusterMessageBytesMax &&

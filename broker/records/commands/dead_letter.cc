@@ -22,4 +22,10 @@ std::optional<std::string> dead_letter_of(const MessageRecord& message, std::str
                                     .is_ref = message.is_ref}));
 }
 
+bool is_made_as_letter(const MessageRecord& message) {
+  return message.publisher == 0 &&
+         as_text(message.properties.raw()).find(mqtt::kDeadSessionProperty) !=
+             std::string_view::npos;
+}
+
 }  // namespace godwit::records

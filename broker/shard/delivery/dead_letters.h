@@ -31,6 +31,8 @@ class DeadLetters {
   // Call it before the body is released. The caller touches the session.
   void note_drop(DurableSession& session, const records::QueuedMessage& message,
                  std::string_view reason, Effects& effects);
+  [[nodiscard]] std::optional<records::MessageRecord> read(
+      const records::QueuedMessage& message) const;
   // Says whether the message is a letter that a shard has made, which nobody could refuse.
   [[nodiscard]] bool is_of_a_shard(const records::QueuedMessage& message) const;
 
@@ -45,8 +47,6 @@ class DeadLetters {
   [[nodiscard]] std::size_t bytes_under_way() const {
     return wills_.letter_bytes() == 0 ? 0 : wills_.letter_bytes() + outboxes_.bytes();
   }
-  [[nodiscard]] std::optional<records::MessageRecord> read(
-      const records::QueuedMessage& message) const;
 
   records::ShardRow& counters_;
   Sessions& sessions_;

@@ -167,30 +167,43 @@ std::optional<std::string> Directory::find_below(std::string_view prefix, std::u
     } else if (row.will) {
       note_will(row.will->will.message, row.client_id);
     }
+    shard_.bodies_.trim();
   }
   return found;
 }
 
 bool Directory::queues_below(std::string_view prefix) const {
   constexpr std::size_t kReadMax = 1'000;
-  const auto is_below = [&](const session::QueuedFacts& one) {
-    return one.message && one.message->topic.starts_with(prefix);
-  };
   const auto brings_such = [&](const session::SubscriptionFacts& one) {
     return mqtt::TopicFilter::from_checked(one.filter).pattern().starts_with(prefix);
   };
   if (shown_->queue.empty() && shown_->window.size() == 0) {
     return false;
   }
+  const bool is_group = is_of_group(shown_->row.client_id);
+  if (!is_group && std::ranges::none_of(subscriptions(), brings_such)) {
+    return false;
+  }
   // A group has one filter, so its first message speaks for all.
-  if (is_of_group(shown_->row.client_id)) {
-    return std::ranges::any_of(messages(1, 0), is_below);
+  std::vector<records::QueuedMessage> first;
+  for (const InFlight& one : shown_->window) {
+    first.push_back(one.row.message);
+  }
+  for (const records::QueueRow& row :
+       shown_->queue.peek(shard_.sessions_.store_of(*shown_), is_group ? 1 : kReadMax)) {
+    first.push_back(row.message);
+  }
+  std::size_t bytes = 0;
+  auto one = first.begin();
+  for (; one != first.end() && bytes < kShownBodyBytesMax; ++one) {
+    bytes += one->size_bytes;
+    const auto record = one->size_bytes > 0 ? shard_.letters_.read(*one) : std::nullopt;
+    if (record && record->topic.text().starts_with(prefix)) {
+      return !records::is_made_as_letter(*record);  // Version 0.3.0 makes letters without asking.
+    }
   }
   // A queue that is too long to be read may have such a message.
-  return std::ranges::any_of(subscriptions(), brings_such) &&
-         (shown_->queue.size() + shown_->window.size() > kReadMax ||
-          shown_->row.queued_bytes + shown_->window_bytes > kShownBodyBytesMax ||
-          std::ranges::any_of(messages(kReadMax, 0), is_below));
+  return !is_group && (one != first.end() || shown_->queue.size() > kReadMax);
 }
 
 // --- one session ---------------------------------------------------------------------------------

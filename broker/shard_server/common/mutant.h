@@ -96,6 +96,10 @@ enum class Mutant : std::uint32_t {
   kRoutesComeLate = 651,       // A worker's routes come a turn after its other answers.
   kDoneOvertakesEvents = 652,  // A worker's Done comes before the events of its request.
   kSliceOvertakesLane = 653,   // A slice of retained messages passes the lane of its process.
+
+  // The scenarios of dead letters find these bugs.
+  kLettersNeverWait = 662,    // A letter is published before its topics are reserved.
+  kLettersWaitForGood = 663,  // A letter that has waited is not published afterwards.
 };
 
 }  // namespace godwit::shard_server

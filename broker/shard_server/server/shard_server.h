@@ -45,6 +45,7 @@ class ShardServer {
   // Sets the rules that decide which messages the shards led here queue. Until the first call,
   // only grants restrict a queue.
   void set_policy(const access::Policy& policy) { proposer_.set_policy(policy); }
+  void set_letter_flow(records::LetterFlow flow) { proposer_.set_letter_flow(flow); }
   // Sets what other nodes learn by gossip about this process's clients and its disk.
   void set_load(const NodeLoad& load) { peers_.set_load(load); }
   // Sets the traces that see drops between nodes. Each replica has its own for its queues.

@@ -15,7 +15,8 @@ class Scenario : public testing::Test {
  protected:
   using Texts = std::vector<std::string>;
 
-  explicit Scenario(const shard_server::ServerLimits& limits = {}) : cluster_({}, limits) {
+  explicit Scenario(const shard_server::ServerLimits& limits = {}, const WorldOptions& options = {})
+      : cluster_(options, limits) {
     cluster_.raise_level();
     pass(5);  // The leaders spread.
   }

@@ -296,7 +296,7 @@ TEST(DeadLetterRules, a_reader_needs_both_topics_and_only_a_connector_writes) {
 }
 
 TEST(DeadLetterRules, the_topics_are_like_any_others_where_letters_are_not_in_use) {
-  const auto policy = parsed("allow everyone any $dead/a/#")->with(DeadLetters::kUnused);
+  const auto policy = parsed("allow everyone any $dead/a/#")->with_dead_letters(false);
   EXPECT_TRUE(may(*policy, {kAda, "a"}, Action::kPublish, "$dead/a/b"));
   EXPECT_TRUE(may(*policy, {kAda, "a"}, Action::kSubscribe, "$dead/a/b"));
   EXPECT_FALSE(may(*policy, {kAda, "a"}, Action::kPublish, "$dead/b"));

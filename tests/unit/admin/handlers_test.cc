@@ -77,7 +77,8 @@ TEST_F(HandlersTest, version_is_json) {
 TEST_F(HandlersTest, cluster_lists_all_nodes_and_has_null_for_what_is_not_known) {
   EXPECT_EQ(get("/cluster").body,
             "{\"nodes\":[],\"version\":0,\"level\":0,\"rebalancing\":false,\"waits_for\":null,"
-            "\"outage\":null,\"available_level\":null,\"role\":\"storage\",\"edge_nodes\":[],"
+            "\"outage\":null,\"available_level\":null,\"next_level\":null,\"role\":\"storage\","
+            "\"edge_nodes\":[],"
             R"("copies":1,"is_spread":false,"failures_tolerated":null,"replicas_to_move":0})"
             "\n");
   operations_.page.nodes = {{.node = 2,
@@ -92,7 +93,7 @@ TEST_F(HandlersTest, cluster_lists_all_nodes_and_has_null_for_what_is_not_known)
             R"("moves_clients":false,"replicas":null,)"
             R"("replicas_held":0,"replicas_to_move":0,"shards":""}],)"
             R"("version":0,"level":0,"rebalancing":false,"waits_for":null,"outage":null,)"
-            R"("available_level":null,"role":"storage","edge_nodes":[],)"
+            R"("available_level":null,"next_level":null,"role":"storage","edge_nodes":[],)"
             R"("copies":1,"is_spread":false,"failures_tolerated":null,"replicas_to_move":0})"
             "\n");
 }
@@ -112,7 +113,7 @@ TEST_F(HandlersTest, cluster_shows_ids_disks_copies_and_what_it_waits_for) {
             R"("replicas_held":0,"replicas_to_move":0,"shards":""}],)"
             R"("version":2,"level":0,"rebalancing":false,)"
             R"("waits_for":{"reason":"silent","address":"b:1","detail":"Start it."},"outage":null,)"
-            R"("available_level":null,"role":"storage","edge_nodes":[],)"
+            R"("available_level":null,"next_level":null,"role":"storage","edge_nodes":[],)"
             R"("copies":1,"is_spread":false,"failures_tolerated":null,"replicas_to_move":0})"
             "\n");
 }

@@ -150,8 +150,7 @@ Outcome<void> end_connector_session(const Call& call, const std::string& id, con
 
 // Returns the number of messages that waited just before the end.
 Outcome<std::uint64_t> discard_backlog(const Call& call) {
-  const std::string name = call.text("name");
-  const std::string id = session_of_connector(name);
+  const std::string id = session_of_connector(call.text("name"));
   if (const auto holder = addressee_of(call, id); holder && holder->is_client) {
     return 0U;
   }
@@ -172,15 +171,15 @@ Outcome<std::uint64_t> discard_backlog(const Call& call) {
     return problem(kUnconfirmed,
                    "The connector still runs, and keeps its backlog. Repeat the request.");
   }
-  const auto queue = queue_of_connector(call, shards, name);
-  if (!queue || !*queue) {
-    return queue ? Outcome<std::uint64_t>(0U) : fail(queue.error());
+  const auto stored = stored_connector(call, shards, id);
+  if (!stored || !*stored) {
+    return stored ? Outcome<std::uint64_t>(0U) : fail(stored.error());
   }
   const auto ended = mark->exists() ? end_connector_session(call, id, *mark) : defined_again();
   if (!ended) {
     return fail(ended.error());
   }
-  return (*queue)->messages + (*queue)->in_flight;
+  return (*stored)->queue.messages + (*stored)->queue.in_flight;
 }
 
 Outcome<void> check_removal(const Call& call) {

@@ -36,11 +36,13 @@ ConnectorFacts describe_connector(const Call& call, ShardReader& shards, const S
   }
   ConnectorFacts facts{seen.status, std::nullopt};
   facts.state = "unowned";
-  if (const auto queue = queue_of_connector(call, shards, facts.name); !queue) {
-    facts.last_error = "The backlog is unknown. " + queue.error().detail;
-  } else if (*queue) {
-    facts.waiting = (*queue)->messages + (*queue)->in_flight;
-    facts.waiting_bytes = (*queue)->bytes;
+  if (const auto stored = stored_connector(call, shards, session_of_connector(facts.name));
+      !stored) {
+    facts.last_error = "The backlog is unknown. " + stored.error().detail;
+  } else if (*stored) {
+    const session::QueueFacts& queue = (*stored)->queue;
+    facts.waiting = queue.messages + queue.in_flight;
+    facts.waiting_bytes = queue.bytes;
   }
   return facts;
 }

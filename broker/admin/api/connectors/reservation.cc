@@ -5,6 +5,7 @@
 #include "broker/admin/api/connectors/survey.h"
 #include "broker/admin/api/routes/lookup.h"
 #include "broker/admin/api/routes/publishing.h"
+#include "broker/admin/api/routes/retained_routes.h"
 
 namespace godwit::admin {
 namespace {
@@ -13,20 +14,16 @@ namespace {
 using StoredThing = std::optional<std::string>;
 
 Outcome<StoredThing> find_retained_below(const Call& call, const std::string& prefix) {
-  std::vector<session::MessageFacts> found;
-  for (std::uint16_t thread = 0; thread < call.host().shape().front_count; ++thread) {
-    front::Directory::RetainedRead read{prefix + "+/#", 1};
-    for (bool has_more = true; has_more && found.empty();) {
-      const auto visited =
-          call.visits().front(ThreadIndex(thread), [&](front::Front& front, front::Turn& turn) {
-            has_more = front.directory(turn).read_retained(read, found);
-          });
-      if (!visited) {
-        return fail(visited.error());
-      }
+  for (RetainedCursor at; at.front < call.host().shape().front_count;) {
+    const auto found = read_retained(call, {prefix + "+/#", 1}, at);
+    if (!found) {
+      return fail(found.error());
+    }
+    if (!found->empty()) {
+      return "the retained message " + found->front().topic;
     }
   }
-  return found.empty() ? StoredThing() : "the retained message " + found.front().topic;
+  return StoredThing();
 }
 
 // The node must have caught up.
@@ -46,18 +43,6 @@ Outcome<void> require_unused_prefix(const Call& call, const std::string& prefix)
   return found ? Outcome<void>() : fail(found.error());
 }
 
-Outcome<void> store_prefix(const Call& call, const std::string& prefix) {
-  const Publication record{.topic = StoredAccess::key_of(kPrefixRecord, prefix),
-                           .payload = StoredAccess::value_of({prefix, ""}),
-                           .retain = true};
-  auto stored = publish_all(call, front::kOwnTenant, {record});
-  if (stored) {
-    // A node that does not answer learns of the record from its shard.
-    static_cast<void>(call.ask(RecordQuestion{record.topic, record.payload}));
-  }
-  return stored;
-}
-
 // Returns whether the connector has its session already.
 Outcome<bool> check_client_id(const Call& call, const std::string& client_id) {
   const auto holder = addressee_of(call, client_id);
@@ -70,25 +55,73 @@ Outcome<bool> check_client_id(const Call& call, const std::string& client_id) {
   return holder->is_connector();
 }
 
+// Returns what the nodes say about the record.
+Outcome<Gathered<RecordReply>> reserve_for_dead_letters(const Call& call) {
+  const std::string prefix(mqtt::kDeadPrefix);
+  const Publication record{.topic = StoredAccess::key_of(kPrefixRecord, prefix),
+                           .payload = StoredAccess::value_of({prefix, ""}),
+                           .retain = true};
+  if (const auto access = call.host().access(); !access->stored.reserves(prefix)) {
+    const auto has_queue = check_client_id(call, std::string(mqtt::kDeadLetterSession));
+    if (!has_queue) {
+      return fail(has_queue.error());
+    }
+    // Version 0.3.0 guards the topics without a record, and cannot search.
+    const bool is_guarded = *has_queue || access->policy->has_dead_letters();
+    const auto unused = is_guarded ? Outcome<void>() : require_unused_prefix(call, prefix);
+    if (auto stored = unused ? publish_all(call, front::kOwnTenant, {record}) : unused; !stored) {
+      return fail(stored.error());
+    }
+  }
+  return call.ask(RecordQuestion{record.topic, record.payload});
+}
+
+// A node that does not answer learns of the record from its shard, as it does of a rule.
+Outcome<bool> reserve_and_confirm(const Call& call) {
+  const auto said = reserve_for_dead_letters(call);
+  if (said && said->has_problem) {
+    return problem(kUnavailable, "The topics of dead letters are not reserved at all nodes yet." +
+                                     sentences_about(said->missing));
+  }
+  return said ? Outcome<bool>(true) : fail(said.error());
+}
+
+Outcome<bool> find_letter_queue(const Call& call) {
+  const auto catch_up = [&]() -> Outcome<void> {
+    if (call.visits().catch_up(call.host().now() + kAnswerTime)) {
+      return {};
+    }
+    return problem(kUnavailable, "This node may be behind the cluster.");
+  };
+  ShardReader shards(call, true);
+  const auto current = catch_up();
+  const auto queue = current ? stored_connector(call, shards, std::string(mqtt::kDeadLetterSession))
+                             : fail(current.error());
+  if (!queue) {
+    return fail(queue.error());
+  }
+  bool is_found = *queue && (*queue)->subscriptions > 0;
+  // The fronts need the route of a subscription that has come meanwhile.
+  return after(is_found ? catch_up() : Outcome<void>(), is_found);
+}
+
 }  // namespace
 
-Outcome<void> reserve_for_dead_letters(const Call& call) {
-  const std::string prefix(mqtt::kDeadPrefix);
-  if (call.host().access()->stored.reserves(prefix)) {
-    return {};
-  }
-  const auto has_queue = check_client_id(call, std::string(mqtt::kDeadLetterSession));
-  if (!has_queue) {
-    return fail(has_queue.error());
-  }
-  // Version 0.3.0 has made the queue without a record.
-  const auto unused = *has_queue ? Outcome<void>() : require_unused_prefix(call, prefix);
-  return unused ? store_prefix(call, prefix) : unused;
+Outcome<bool> take_letter_step(const Call& call, LetterStep step) {
+  return step == LetterStep::kFindQueue ? find_letter_queue(call) : reserve_and_confirm(call);
 }
 
 Outcome<void> reserve_for_connector(const Call& call, const std::string& name) {
   const auto checked = check_client_id(call, session_of_connector(name));
-  return checked ? reserve_for_dead_letters(call) : fail(checked.error());
+  if (!checked) {
+    return fail(checked.error());
+  }
+  if (call.host().access()->stored.reserves(mqtt::kDeadPrefix)) {
+    return {};
+  }
+  // The connector's owner waits for the nodes that are behind.
+  const auto reserved = reserve_for_dead_letters(call);
+  return reserved ? Outcome<void>() : fail(reserved.error());
 }
 
 }  // namespace godwit::admin

@@ -5,10 +5,11 @@
 #include <string>
 
 #include "broker/admin/api/call.h"
+#include "broker/admin/api/connectors/letter_step.h"
 
 namespace godwit::admin {
 
-[[nodiscard]] Outcome<void> reserve_for_dead_letters(const Call& call);
+[[nodiscard]] Outcome<bool> take_letter_step(const Call& call, LetterStep step);
 // Every connector makes dead letters, so this includes their names.
 [[nodiscard]] Outcome<void> reserve_for_connector(const Call& call, const std::string& name);
 

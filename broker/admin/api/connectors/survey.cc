@@ -63,10 +63,9 @@ std::string session_of_connector(const std::string& name) {
   return std::string(mqtt::kConnectorPrefix) + name;
 }
 
-Outcome<std::optional<session::QueueFacts>> queue_of_connector(const Call& call,
+Outcome<std::optional<session::SessionFacts>> stored_connector(const Call& call,
                                                                ShardReader& shards,
-                                                               const std::string& name) {
-  const std::string id = session_of_connector(name);
+                                                               const std::string& id) {
   const auto holder = shards.ask(call.visits().shard_of(id).value(), AddresseeQuestion{id});
   if (!holder) {
     return fail(holder.error());
@@ -79,7 +78,7 @@ Outcome<std::optional<session::QueueFacts>> queue_of_connector(const Call& call,
   if (!holding) {
     return fail(holding.error());
   }
-  return *holding ? std::optional((*holding)->session.queue) : std::nullopt;
+  return *holding ? std::optional((*holding)->session) : std::nullopt;
 }
 
 }  // namespace godwit::admin

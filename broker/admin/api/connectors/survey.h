@@ -33,8 +33,9 @@ struct ConnectorSurvey {
     const Call& call, const std::function<bool(const Sighting&)>& condition, std::string otherwise);
 
 [[nodiscard]] std::string session_of_connector(const std::string& name);
-// Reads the queue in its shard, which needs no owner. Returns nothing if there is no session.
-[[nodiscard]] Outcome<std::optional<session::QueueFacts>> queue_of_connector(
-    const Call& call, ShardReader& shards, const std::string& name);
+// Reads a session in its shard, which needs no owner. Returns nothing if no connector has the id.
+[[nodiscard]] Outcome<std::optional<session::SessionFacts>> stored_connector(const Call& call,
+                                                                             ShardReader& shards,
+                                                                             const std::string& id);
 
 }  // namespace godwit::admin

@@ -5,18 +5,10 @@
 #include "base/encoding/base64.h"
 #include "broker/admin/agent/scans.h"
 #include "broker/admin/api/routes/publishing.h"
+#include "broker/admin/api/routes/retained_routes.h"
 #include "broker/front/connections/steering/directory.h"
 
 namespace godwit::admin {
-
-// Each front is the home of some topics.
-struct RetainedCursor {
-  std::uint16_t fronts = 0;
-  std::uint16_t front = 0;
-  std::string after;
-  std::string node = {};  // Any node with as many fronts can continue.
-};
-GODWIT_FIELDS(RetainedCursor, fronts, front, after, node);
 
 // The fields are spelt as in the HTTP gateway.
 struct MessageProperties {
@@ -63,10 +55,6 @@ struct Deletion {
 };
 GODWIT_FIELDS(Deletion, deleted, next, missing);
 
-namespace {
-
-// Reads up to `read.count_max` messages from `at` on. At the end, `at.front` is the number of
-// fronts.
 Outcome<std::vector<session::MessageFacts>> read_retained(const Call& call,
                                                           front::Directory::RetainedRead read,
                                                           RetainedCursor& at) {
@@ -98,6 +86,8 @@ Outcome<std::vector<session::MessageFacts>> read_retained(const Call& call,
   }
   return all;
 }
+
+namespace {
 
 Outcome<RetainedCursor> retained_cursor_of(const Call& call) {
   const std::uint16_t fronts = call.host().shape().front_count;

@@ -106,7 +106,7 @@ bool Workers::work(std::size_t worker, const Job& job) {
   Worker& by = *all_.at(worker);
   if (!by.applies_until) {
     by.applies_until = needs_.shards.now() + apply_time_;
-    by.performer.hold_wills(needs_.applier.needs().performer.holds_wills());
+    by.performer.holds() = needs_.applier.needs().performer.holds();
   }
   if (job.applies) {
     needs_.shards.driver().apply_early(group_of(job.shard), by, *by.applies_until);

@@ -110,12 +110,17 @@ struct Performer::Handlers {
     if (planted(Mutant::kForgetsDueWills) && leadership.attachment() == records::Attachment()) {
       return;
     }
-    if (const auto* will = shard.wills().find(due.will);
-        will != nullptr && !performer.holds_wills_) {
+    const auto* will = shard.wills().find(due.will);
+    if (will == nullptr || performer.holds_.all) {
+      return;
+    }
+    using enum records::LetterFlow;
+    const auto flow = records::is_dead_letter(*will) ? performer.holds_.letters : kPublish;
+    if (flow != kWait || planted(Mutant::kLettersNeverWait)) {
       performer.router_.to_fronts().tell(
           LaneExchange::kRouter,
           WillToMatch{local.id, due.session, due.will, will->client_id, will->user_name,
-                      will->message, will->by_password, will->grant});
+                      will->message, will->by_password, will->grant, flow == kDrop});
     }
   }
   void operator()(const shard::ConnectionLost& lost) const {
@@ -139,9 +144,11 @@ void Performer::perform(LocalShard& local, const shard::Effects& effects) {
   }
 }
 
-void Performer::resend_wills(LocalShard& local) {
+void Performer::resend_wills(LocalShard& local, bool only_letters) {
   for (const shard::WillDue& due : local.replica->shard().wills().due()) {
-    Handlers{*this, local}(due);
+    if (!only_letters || due.session == records::SessionNumber()) {
+      Handlers{*this, local}(due);
+    }
   }
 }
 

@@ -6,6 +6,7 @@
 
 #include <utility>
 
+#include "broker/records/commands/dead_letter.h"
 #include "broker/shard_server/server/lane_exchange.h"
 
 namespace godwit::shard_server {
@@ -19,10 +20,13 @@ class Performer {
   void perform(LocalShard& local, const shard::Effects& effects);
   // Sends the due wills to a front again, because the former leader's front may not have matched
   // them.
-  void resend_wills(LocalShard& local);
-  // Keeps due wills from the fronts, or ends that. Returns whether they were held until now.
-  bool hold_wills(bool holds) { return std::exchange(holds_wills_, holds); }
-  [[nodiscard]] bool holds_wills() const { return holds_wills_; }
+  void resend_wills(LocalShard& local, bool only_letters = false);
+  // Holds says which due wills are kept from the fronts.
+  struct Holds {
+    bool all = false;
+    records::LetterFlow letters = records::LetterFlow::kPublish;
+  };
+  [[nodiscard]] Holds& holds() { return holds_; }
   // Replies to the attach requests of processes that an earlier entry has attached already.
   void reply_to_attached(LocalShard& local);
 
@@ -36,7 +40,7 @@ class Performer {
   const ServerIdentity& identity_;
   AnswerRouter& router_;
   LaneExchange& lanes_;
-  bool holds_wills_ = false;
+  Holds holds_;
 };
 
 }  // namespace godwit::shard_server

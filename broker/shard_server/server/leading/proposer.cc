@@ -12,12 +12,22 @@ namespace godwit::shard_server {
 void Proposer::use(const access::Logins* logins, bool is_incomplete) {
   rules_.logins = is_incomplete ? nullptr : logins;
   rules_.may_lack_rules = is_incomplete;
-  if (!performer_.hold_wills(is_incomplete)) {
-    return;
+  if (std::exchange(performer_.holds().all, is_incomplete)) {
+    release_wills(/*only_letters=*/false);
   }
+}
+
+void Proposer::set_letter_flow(records::LetterFlow flow) {
+  if (std::exchange(performer_.holds().letters, flow) == records::LetterFlow::kWait &&
+      !planted(Mutant::kLettersWaitForGood)) {
+    release_wills(/*only_letters=*/true);
+  }
+}
+
+void Proposer::release_wills(bool only_letters) {
   for (LocalShard& local : shards_) {
     if (local.leadership) {
-      performer_.resend_wills(local);
+      performer_.resend_wills(local, only_letters);
     }
   }
 }

@@ -25,6 +25,7 @@ class Proposer {
   void use(const access::Logins* logins, bool is_incomplete);
   void set_policy(const access::Policy& policy);
   void set_has_room(bool has_room) { rules_.has_room = has_room; }
+  void set_letter_flow(records::LetterFlow flow);
   // Notes that a node has connected, and whether its version understands a leader's verdicts.
   void met(NodeId node, bool knows_verdicts);
   void partners_changed();
@@ -42,6 +43,7 @@ class Proposer {
   [[nodiscard]] Instant next_deadline() const;
 
  private:
+  void release_wills(bool only_letters);
   // `bytes_in_flight` counts the entries of all shards. Returns false if a large entry has to wait.
   bool propose(LocalShard& local, std::size_t& bytes_in_flight, Instant now);
   void admit(LocalShard& local, Instant now);
