@@ -61,8 +61,8 @@ std::uint64_t Retained::prepare(SessionSlot& slot, mqtt::TopicFilter filter, con
 }
 
 std::size_t Retained::Read::cost() const {
-  constexpr std::size_t kListedBytes = 112;  // Two tree nodes in the session's RetainedReads.
-  return sizeof(Read) + kListedBytes + filter.size();
+  constexpr std::size_t kNodesBytes = 112;  // Two tree nodes in the session's RetainedReads.
+  return sizeof(Read) + kNodesBytes + filter.size();
 }
 
 std::size_t Retained::replace_reader(const SessionSlot& slot, std::string_view filter,

@@ -1,6 +1,5 @@
 #include "broker/node/connectors/connectors.h"
 
-#include <algorithm>
 #include <utility>
 
 #include "broker/config/connectors.h"
