@@ -150,11 +150,6 @@ std::optional<std::string> Directory::find_below(std::string_view prefix, std::u
       found = "the will of the client " + client_id;
     }
   };
-  if (from == 0) {
-    shard_.wills().for_each_unpublished([&](auto /*number*/, const records::DueWillRow& will) {
-      note_will(will.message, will.client_id);
-    });
-  }
   for (; from < end && !found; ++from) {
     shown_ = shard_.sessions_.by_slot_[from];
     if (shown_ == nullptr || shown_->row.ended || shown_->is_connector()) {
@@ -169,6 +164,21 @@ std::optional<std::string> Directory::find_below(std::string_view prefix, std::u
     }
     shard_.bodies_.trim();
   }
+  if (found || end < slot_count()) {
+    return found;
+  }
+  // A will may leave its session between two calls, so its next places are searched last.
+  shard_.wills().for_each_unpublished([&](auto /*number*/, const records::DueWillRow& will) {
+    note_will(will.message, will.client_id);
+  });
+  shard_.outboxes().for_each([&](const auto& /*to*/, auto /*sequence*/, const auto& row) {
+    BigEndianReader reader(as_bytes(row.message));
+    const auto record = records::take_record(reader);
+    if (!found && record && record->topic.text().starts_with(prefix) &&
+        !records::is_made_as_letter(*record)) {
+      found = "a message on its way to a queue";
+    }
+  });
   return found;
 }
 

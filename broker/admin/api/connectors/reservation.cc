@@ -26,13 +26,31 @@ Outcome<StoredThing> find_retained_below(const Call& call, const std::string& pr
   return StoredThing();
 }
 
-// The node must have caught up.
-Outcome<void> require_unused_prefix(const Call& call, const std::string& prefix) {
+Outcome<void> require_caught_up(const Call& call) {
+  if (call.visits().catch_up(call.host().now() + kAnswerTime)) {
+    return {};
+  }
+  return problem(kUnavailable, "This node may be behind the cluster.");
+}
+
+Outcome<StoredThing> find_stored_below(const Call& call, const std::string& prefix) {
+  if (const auto current = require_caught_up(call); !current) {
+    return fail(current.error());
+  }
   Outcome<StoredThing> found = find_retained_below(call, prefix);
   ShardReader shards(call, true);
   for (std::uint16_t shard = 0; shard < call.host().shape().shard_count && found && !*found;
        ++shard) {
     found = shards.ask(shard, PrefixQuestion{prefix});
+  }
+  return found;
+}
+
+Outcome<void> require_unused_prefix(const Call& call, const std::string& prefix) {
+  Outcome<StoredThing> found = find_stored_below(call, prefix);
+  if (found && !*found) {
+    // A will or a QoS 2 message may have moved into a queue that the first round had passed.
+    found = find_stored_below(call, prefix);
   }
   if (found && *found) {
     return problem(kRefused,
@@ -87,14 +105,8 @@ Outcome<bool> reserve_and_confirm(const Call& call) {
 }
 
 Outcome<bool> find_letter_queue(const Call& call) {
-  const auto catch_up = [&]() -> Outcome<void> {
-    if (call.visits().catch_up(call.host().now() + kAnswerTime)) {
-      return {};
-    }
-    return problem(kUnavailable, "This node may be behind the cluster.");
-  };
   ShardReader shards(call, true);
-  const auto current = catch_up();
+  const auto current = require_caught_up(call);
   const auto queue = current ? stored_connector(call, shards, std::string(mqtt::kDeadLetterSession))
                              : fail(current.error());
   if (!queue) {
@@ -102,7 +114,7 @@ Outcome<bool> find_letter_queue(const Call& call) {
   }
   bool is_found = *queue && (*queue)->subscriptions > 0;
   // The fronts need the route of a subscription that has come meanwhile.
-  return after(is_found ? catch_up() : Outcome<void>(), is_found);
+  return after(is_found ? require_caught_up(call) : Outcome<void>(), is_found);
 }
 
 }  // namespace
