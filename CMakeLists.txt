@@ -53,9 +53,12 @@ foreach(
   broker/gateway/relay
   broker/gateway/relay/child
   broker/net
+  broker/outbound
+  broker/outbound/reader
+  broker/outbound/transfer
+  broker/outbound/pq
   broker/connector
   broker/connector/kinds/mqtt
-  broker/connector/kinds/transfer
   broker/connector/kinds/webhook
   broker/connector/kinds/postgresql
   broker/connector/kinds/kafka
@@ -66,10 +69,10 @@ foreach(
   broker/login/kinds/jwt
   broker/login/kinds/http
   broker/login/kinds/postgresql
-  broker/login/chain
   broker/session/tracing/otlp
   cluster/raft
   cluster/membership
+  broker/login/chain
   broker/admin
   cluster/replica
   broker/shard_server

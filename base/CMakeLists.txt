@@ -7,7 +7,7 @@ add_room(base
           threads/runner.cc
   HEADERS bytes.h check.h ids.h mutant.h random.h result.h time.h
           containers/compact_text.h containers/fifo.h containers/growing_blocks.h
-          containers/huge_pages.h containers/packed_map.h containers/shared_text.h
+          containers/huge_pages.h containers/packed_map.h containers/shared_map.h containers/shared_text.h
           containers/thin_vector.h containers/timer_wheel.h
           encoding/base64.h encoding/big_endian.h encoding/crc32c.h encoding/hex.h
           encoding/percent.h encoding/plain_text.h encoding/siphash.h encoding/split.h

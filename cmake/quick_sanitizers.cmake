@@ -12,7 +12,7 @@ set(GODWIT_UNOPTIMISED_LIBRARIES room_admin room_cli room_config room_door room_
                                  room_amqp room_bridge room_chain room_child room_connector
                                  room_fetch room_http_login room_jwt room_kafka room_login
                                  room_postgresql room_rabbitmq room_runner room_sql_login
-                                 room_transfer room_webhook
+                                 room_transfer room_webhook room_outbound room_pq room_reader
 )
 
 if(GODWIT_QUICK_SANITIZERS)

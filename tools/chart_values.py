@@ -101,6 +101,7 @@ def options_schema() -> Schema:
     # The chart has one listener of each kind, so only these sections may repeat.
     tls = group_at(top, ["tls"])["properties"]
     tls["certificate"] = {"type": "array", "items": tls["certificate"]}
+    group_at(top, ["authenticator"])["properties"]["audience"] = {"type": ["string", "array"], "items": STRING}
     for name in ("queue", "connector", "authenticator", "rate"):
         top["properties"][name] = {"type": "array", "items": top["properties"][name]}
     return top

@@ -126,6 +126,7 @@ PROTOCOL_NAMES = (
     ("http: header {} of an answer", "gateway/http", r'(?:"|\\n)([A-Z]\w+(?:-\w+)+|Allow|Vary): '),
     ("login: field {} of an answer", "login", r'(?:\bfield\(|fields\.value\(|accept_with\(fields, )"(\w+)"'),
     ("login: placeholder {}", "login", r'"\$\{(\w+)[.}]"'),
+    ("login: placeholder {}", "access", r'"\$\{(\w+)[.}]"'),
 )
 
 

@@ -15,7 +15,7 @@ TOP = pathlib.Path(__file__).resolve().parent.parent
 
 # Every object with such a function counts as a log, whatever its name. The exceptions are a
 # Result's `error()`, and a connector's port, whose `warn` takes the text of `connector_warning`.
-CALL = re.compile(r"(?<!\bport_)(?:\.|->)(error|warn|info|debug|client_event)\((?!\))")
+CALL = re.compile(r"(?<!\bport_)(?<!\bport)(?:\.|->)(error|warn|info|debug|client_event)\((?!\))")
 LITERAL_ARGUMENTS = re.compile(r'\s*(?:LogLevel::k(\w+),\s*)?"(\w+)"\s*(?:$|,\s*\{)')
 FIELD = re.compile(r'\{\s*"(\w+)",')
 CONTEXT = re.compile(r'\blog_?\.with\("(\w+)"')

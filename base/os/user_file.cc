@@ -11,6 +11,8 @@
 #include <system_error>
 #include <utility>
 
+#include <fmt/format.h>
+#include <sys/mman.h>
 #include "base/os/text_decode.h"
 
 namespace godwit::os {
@@ -162,6 +164,30 @@ Result<void> replace_file(const std::string& path, std::string_view text,
     return overwrite_mounted(path, text);
   }
   return fail(Error{path + ": is mounted by itself and cannot be replaced; mount its folder"});
+}
+
+std::string stamp_of(const std::string& file) {
+  struct stat look {};
+  if (file.empty() || stat(file.c_str(), &look) != 0) {
+    return "-";
+  }
+  return fmt::format("{}.{}.{}.{}.{} ", look.st_dev, look.st_ino, look.st_size, look.st_mtim.tv_sec,
+                     look.st_mtim.tv_nsec);
+}
+
+Result<MemoryFile> MemoryFile::make(std::string_view text) {
+  MemoryFile file;
+  if (text.empty()) {
+    return file;
+  }
+  file.descriptor_ = Descriptor(::memfd_create("godwit", MFD_CLOEXEC));
+  const int number = file.descriptor_.get();
+  if (number < 0 || ::fchmod(number, S_IRUSR | S_IWUSR) != 0 ||
+      !write_at(number, as_bytes(text), 0)) {
+    return fail(system_error("memfd_create", "cannot keep a file in memory"));
+  }
+  file.path_ = fmt::format("/proc/self/fd/{}", number);
+  return file;
 }
 
 }  // namespace godwit::os

@@ -25,6 +25,20 @@ namespace godwit::os {
 // write permission counts as read-only for root too.
 [[nodiscard]] bool is_writable_file(const std::string& path);
 
+// Returns a text that changes when the file is written or replaced. A missing file has one too.
+[[nodiscard]] std::string stamp_of(const std::string& file);
+
+// Gives a text a path without a disk, for a library that reads only files. The empty text has none.
+class MemoryFile {
+ public:
+  [[nodiscard]] static Result<MemoryFile> make(std::string_view text);
+  [[nodiscard]] const std::string& path() const { return path_; }
+
+ private:
+  Descriptor descriptor_;
+  std::string path_;
+};
+
 // Locks the folder of a file, so that only one process at a time changes files in that folder.
 class FolderLock {
  public:

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+#include "broker/mqtt/text/gateway_names.h"
 
 namespace godwit::access {
 namespace {
@@ -12,7 +13,7 @@ constexpr std::size_t kIssuerDigits = 8;
 
 template <class Test>
 std::string_view first_in_chain(std::string_view chain, Test test) {
-  while (!chain.empty()) {
+  for (chain = ids_in(chain); !chain.empty();) {
     const std::string_view id = chain.substr(0, chain.find(' '));
     if (test(id)) {
       return id;
@@ -87,7 +88,9 @@ std::optional<BanKind> Bans::find(const Who& who, Instant now) const {
   const auto names = [&](BanKind kind, std::string_view name) {
     return holds(names_by_kind_.at(static_cast<std::size_t>(kind)), name);
   };
-  if (names(BanKind::kClient, who.client_id)) {
+  // A device whose id is its user name must not get around the ban by a gateway.
+  if (names(BanKind::kClient, who.client_id) ||
+      (mqtt::is_of_gateway(who.client_id) && names(BanKind::kClient, who.user_name))) {
     return BanKind::kClient;
   }
   if (names(BanKind::kUser, who.user_name)) {

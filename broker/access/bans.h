@@ -3,6 +3,7 @@
 //
 // A certificate is named by its id, ISSUER:SERIAL, where ISSUER is OpenSSL's hash of the issuer's
 // name. A chain is a text with such ids, separated by blanks, which begins with the client's own.
+// Its last word is kThumbprintMark and the SHA-256 of that certificate in base64.
 //
 // The object is immutable once it is shared with other threads. The class is pure, and its copies
 // share their entries.
@@ -16,6 +17,7 @@
 #include <string_view>
 #include <vector>
 
+#include <algorithm>
 #include "base/containers/packed_map.h"
 #include "base/time.h"
 #include "broker/access/address_range.h"
@@ -29,6 +31,14 @@ inline constexpr std::array<std::string_view, 4> kBanKindNames{"client", "user",
 // Returns the id in the one spelling that is compared, or nothing if the text is no id. Case,
 // leading zeros and colons within the serial number do not matter.
 [[nodiscard]] std::optional<std::string> parse_certificate_id(std::string_view text);
+
+inline constexpr std::string_view kThumbprintMark = " sha256=";
+[[nodiscard]] inline std::string_view ids_in(std::string_view chain) {
+  return chain.substr(0, chain.find(kThumbprintMark));
+}
+[[nodiscard]] inline std::string_view thumbprint_in(std::string_view chain) {
+  return chain.substr(std::min(chain.size(), ids_in(chain).size() + kThumbprintMark.size()));
+}
 
 // Holds the ids that the revocation lists of a listener name.
 class RevokedCertificates {

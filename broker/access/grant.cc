@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include <tuple>
 #include "broker/mqtt/text/utf8.h"
 
 namespace godwit::access {
@@ -17,6 +18,8 @@ constexpr char kValueTag = 'v';
 constexpr char kValueSourceTag = 'V';
 constexpr char kRulesSourceTag = 'P';
 constexpr char kSuperuserTag = 'S';
+constexpr char kBindingTag = 'C';
+constexpr char kConditionsTag = 'c';  // It follows its rule, and has a digit for each condition.
 // The tag of a rule is this digit, plus 4 for allow, 2 for publish and 1 for subscribe.
 constexpr char kRuleTag = '0';
 
@@ -44,8 +47,13 @@ std::optional<std::string> encode_terms(const GrantTerms& terms) {
   for (const Permission& rule : terms.rules) {
     add(kRuleTag + (rule.allow ? 4 : 0) + (rule.publish ? 2 : 0) + (rule.subscribe ? 1 : 0),
         text_of(rule.pattern));
+    if (const Conditions& its = rule.conditions; its != Conditions()) {
+      add(kConditionsTag,
+          std::to_string(its.qos) + std::to_string(its.retain) + (its.is_exact ? '1' : '0'));
+    }
   }
   add(kSuperuserTag, terms.is_superuser ? "1" : "");
+  add(kBindingTag, terms.binds_client_id ? "1" : "");
   return is_text ? std::optional(std::move(bytes)) : std::nullopt;
 }
 
@@ -67,6 +75,12 @@ void decode_field(char tag, std::string_view text, GrantTerms& terms) {
     terms.rules_source = text;
   } else if (tag == kSuperuserTag) {
     terms.is_superuser = true;
+  } else if (tag == kBindingTag) {
+    terms.binds_client_id = true;
+  } else if (tag == kConditionsTag && text.size() == 3 && !terms.rules.empty()) {
+    terms.rules.back().conditions = {static_cast<std::uint8_t>(text[0] & Conditions::kAnyQos),
+                                     static_cast<std::uint8_t>(text[1] & Conditions::kAnyRetain),
+                                     text[2] == '1'};
   } else if (auto pattern = parse_pattern(text)) {
     const auto bits = static_cast<unsigned>(tag - kRuleTag);
     terms.rules.push_back(
@@ -75,9 +89,13 @@ void decode_field(char tag, std::string_view text, GrantTerms& terms) {
 }
 
 std::optional<std::string> flaw_of(const GrantTerms& terms) {
-  if (std::max({terms.roles.size(), terms.attributes.size(), terms.rules.size()}) >
-      kGrantEntriesMax) {
-    return "has more than " + std::to_string(kGrantEntriesMax) + " roles, attributes or rules";
+  for (const auto& [count, most, name] :
+       {std::tuple(terms.roles.size(), kGrantRolesMax, " roles"),
+        std::tuple(terms.attributes.size(), kGrantAttributesMax, " attributes"),
+        std::tuple(terms.rules.size(), kGrantRulesMax, " rules")}) {
+    if (count > most) {
+      return "has more than " + std::to_string(most) + name;
+    }
   }
   if (terms.authenticator.empty() || (!terms.rules.empty() && terms.rules_source.empty())) {
     return "does not name its source";
@@ -96,7 +114,7 @@ std::optional<std::string> flaw_of(const GrantTerms& terms) {
 }  // namespace
 
 bool GrantTerms::has_role(std::string_view role) const {
-  return std::ranges::find(roles, role) != roles.end();
+  return std::binary_search(roles.begin(), roles.end(), role);
 }
 
 const GrantTerms::Attribute* GrantTerms::attribute(std::string_view name) const {
@@ -135,6 +153,18 @@ Grant Grant::decode(std::string_view bytes) {
   }
   return Grant(new Body{
       {.authenticator = "unknown", .rules_source = "unreadable"}, std::string(bytes), true});
+}
+
+bool Grant::is_extended() const {
+  constexpr std::size_t kFormerEntriesMax = 32;
+  constexpr std::size_t kFormerBytesMax = 8'192;
+  const GrantTerms& terms = body_->terms;
+  const auto has_conditions = [](const Permission& rule) {
+    return rule.conditions != Conditions();
+  };
+  return std::max(terms.roles.size(), terms.rules.size()) > kFormerEntriesMax ||
+         encoded().size() > kFormerBytesMax || terms.binds_client_id ||
+         std::ranges::any_of(terms.rules, has_conditions);
 }
 
 void Grant::release() {

@@ -19,8 +19,10 @@
 
 namespace godwit::access {
 
-inline constexpr std::size_t kGrantEntriesMax = 32;  // For each of roles, attributes and rules.
-inline constexpr std::size_t kGrantBytesMax = 8'192;
+inline constexpr std::size_t kGrantRolesMax = 256;
+inline constexpr std::size_t kGrantAttributesMax = 32;
+inline constexpr std::size_t kGrantRulesMax = 128;
+inline constexpr std::size_t kGrantBytesMax = 16'384;
 
 // Each `source` names the claim, field or column that something came from, for `explain`.
 struct GrantTerms {
@@ -39,7 +41,10 @@ struct GrantTerms {
   // then denied, also on a node without a rules file.
   std::string rules_source = {};
   bool is_superuser = false;  // Only a `deny` of the operator restricts the client.
+  // The client of a gateway would have its user name as client id over MQTT.
+  bool binds_client_id = false;
 
+  // The roles must be sorted, as those of a Grant are.
   [[nodiscard]] bool has_role(std::string_view role) const;
   [[nodiscard]] const Attribute* attribute(std::string_view name) const;
   // Returns true if the grant itself allows or denies anything.
@@ -75,6 +80,8 @@ class Grant {
   // The grant must not be empty.
   [[nodiscard]] const GrantTerms* operator->() const { return &body_->terms; }
   [[nodiscard]] bool is_unreadable() const { return !empty() && body_->is_unreadable; }
+  // Says whether the grant, which is not empty, would be unreadable for version 0.3.0.
+  [[nodiscard]] bool is_extended() const;
   // The bytes are part of the store's format. The empty grant has none.
   [[nodiscard]] std::string_view encoded() const {
     return empty() ? std::string_view() : body_->encoded;

@@ -68,6 +68,48 @@ std::string text_of(const std::vector<PatternLevel>& pattern) {
   return text;
 }
 
+bool Permission::has_conditions_for(Action action) const {
+  return conditions.qos != Conditions::kAnyQos ||
+         (action == Action::kPublish ? conditions.retain != Conditions::kAnyRetain
+                                     : conditions.is_exact);
+}
+
+bool Permission::applies_to(const Request& request) const {
+  if (!is_about(request.action) || !has_conditions_for(request.action)) {
+    return is_about(request.action);
+  }
+  if (!request.qos) {
+    return allow == (request.action == Action::kSubscribe);
+  }
+  const auto has = [](unsigned set, auto value) {
+    return (set >> static_cast<unsigned>(value) & 1U) != 0;
+  };
+  return has(conditions.qos, *request.qos) &&
+         (request.action == Action::kPublish
+              ? has(conditions.retain, request.retain)
+              : !conditions.is_exact || is_same_filter(text_of(pattern), request.filter));
+}
+
+std::optional<PatternLevel> placeholder_of_emqx(std::string_view level) {
+  using Kind = PatternLevel::Kind;
+  constexpr std::string_view kAttribute = "${client_attrs.";
+  if (level == "${clientid}" || level == "${username}") {
+    return PatternLevel{level == "${clientid}" ? Kind::kClientId : Kind::kUserName, {}};
+  }
+  if (!level.starts_with(kAttribute) || !level.ends_with('}')) {
+    return std::nullopt;
+  }
+  const std::string_view name =
+      level.substr(kAttribute.size(), level.size() - kAttribute.size() - 1);
+  return is_attribute_name(name) ? std::optional(PatternLevel{Kind::kAttribute, std::string(name)})
+                                 : std::nullopt;
+}
+
+bool is_same_filter(std::string_view one, std::string_view other) {
+  const auto is_all = [](std::string_view filter) { return filter == "#" || filter == "+/#"; };
+  return one == other || (is_all(one) && is_all(other));
+}
+
 bool has_stray_placeholder(const std::vector<PatternLevel>& pattern) {
   return std::ranges::any_of(pattern, [](const PatternLevel& level) {
     return level.text.find("%{") != std::string::npos;

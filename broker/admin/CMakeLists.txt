@@ -4,7 +4,7 @@ add_room(admin
           agent/shard_answers.cc agent/trace_logs.cc agent/visits.cc
           api/api.cc api/arguments.cc api/call.cc api/continuation.cc api/access/flapping_routes.cc api/openapi.cc api/route.cc
           api/level_rise.cc api/shard_reader.cc
-          api/masked_urls.cc api/connectors/connector_changes.cc api/connectors/connector_routes.cc
+          api/masked_options.cc api/connectors/connector_changes.cc api/connectors/connector_routes.cc
           api/connectors/letter.cc api/connectors/letter_queue.cc api/connectors/letter_routes.cc
           api/connectors/letter_sweep.cc api/connectors/requeues.cc api/connectors/survey.cc
           api/connectors/reservation.cc
@@ -22,7 +22,7 @@ add_room(admin
           agent/questions.h agent/scans.h agent/stored_access.h agent/trace_logs.h agent/visits.h
           agent/shard_answers.h agent/shard_questions.h api/level_rise.h api/shard_reader.h
           api/api.h api/arguments.h api/call.h api/continuation.h api/openapi.h api/route.h
-          api/masked_urls.h api/connectors/letter_step.h api/connectors/reservation.h api/routes/retained_routes.h
+          api/masked_options.h api/connectors/letter_step.h api/connectors/reservation.h api/routes/retained_routes.h
           api/connectors/connector_changes.h api/connectors/letter.h api/connectors/letter_queue.h
           api/connectors/letter_sweep.h api/connectors/requeues.h api/connectors/survey.h
           api/routes/explanation.h api/routes/lookup.h api/routes/publishing.h

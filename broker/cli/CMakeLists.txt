@@ -8,7 +8,7 @@ add_room(cli
           config/config.cc config/flags.cc
           ctl/cluster_change.cc ctl/cluster_flags.cc ctl/cluster_status.cc ctl/console.cc ctl/ctl.cc
           ctl/connector_options.cc ctl/ctl_flags.cc ctl/live_views.cc ctl/user_import.cc
-          ctl/user_list.cc
+          ctl/user_list.cc ctl/user_table.cc
           import/access.cc import/acl.cc import/conf.cc import/flags.cc import/import.cc
           import/listeners.cc import/notes.cc import/options.cc import/passwords.cc
           import/bridges.cc import/plugins.cc import/settings.cc
@@ -26,7 +26,7 @@ add_room(cli
           common/subcommand.h common/table_text.h
           config/config.h
           ctl/cluster_change.h ctl/cluster_status.h ctl/connector_options.h ctl/console.h ctl/ctl.h
-          ctl/live_views.h ctl/user_import.h ctl/user_list.h
+          ctl/live_views.h ctl/user_import.h ctl/user_list.h ctl/user_table.h
           import/access.h import/acl.h import/bridges.h
           import/conf.h import/import.h import/listeners.h
           import/notes.h import/options.h import/passwords.h import/plugins.h import/settings.h

@@ -89,10 +89,10 @@ Result<OptionValue> value_from_json(const Option& option, const nlohmann::json& 
 Problems problems_of_definition(const connector::Definition& definition,
                                 const ConnectorSettings& settings) {
   Problems problems;
-  for (const connector::Flaw& flaw : connector::flaws_of(definition)) {
+  for (const outbound::Flaw& flaw : connector::flaws_of(definition)) {
     problems.push_back(Error{fmt::format("{}: {}", flaw.option, flaw.text)});
   }
-  for (const connector::Endpoint& endpoint : connector::endpoints_of(definition)) {
+  for (const outbound::Endpoint& endpoint : connector::endpoints_of(definition)) {
     if (std::ranges::none_of(settings.hosts, [&](const std::string& pattern) {
           return connector::host_matches(pattern, endpoint);
         })) {

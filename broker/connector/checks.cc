@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "base/encoding/percent.h"
 #include "broker/connector/field.h"
 #include "broker/mqtt/text/topic.h"
 
@@ -66,13 +67,6 @@ bool is_among(std::string_view word, std::string_view list) {
   return fmt::format(" {}, ", list).find(fmt::format(" {}, ", word)) != std::string::npos;
 }
 
-bool is_word(std::string_view text, std::size_t size_max, std::string_view signs) {
-  return !text.empty() && text.size() <= size_max && std::ranges::all_of(text, [&](char one) {
-    return (one >= 'a' && one <= 'z') || (one >= 'A' && one <= 'Z') || (one >= '0' && one <= '9') ||
-           signs.find(one) != std::string_view::npos;
-  });
-}
-
 void check_kind(const Definition& definition, Flaws& flaws) {
   const std::string_view kind = name_of(definition.kind);
   if (!facts_of(definition.kind).is_built) {
@@ -100,20 +94,18 @@ void check_without_tls(const Definition& definition, std::string_view remedy, Fl
 }
 
 void check_query(Kind kind, std::string_view query, Flaws& flaws) {
-  constexpr std::string_view kKey = "sslmode=";
-  constexpr std::string_view kModes = "disable, allow, prefer, require, verify-ca, verify-full";
   if (query.empty() || kind == Kind::kWebhook) {
     return;
   }
   if (kind != Kind::kPostgresql) {
     flaws.push_back({"url", "must not have a query (?...)"});
-  } else if (!query.starts_with(kKey) || !is_among(query.substr(kKey.size()), kModes)) {
-    flaws.push_back({"url", fmt::format("may have only ?sslmode= with one of {}", kModes)});
+  } else if (const auto flaw = outbound::flaw_of_database_query(query)) {
+    flaws.push_back(*flaw);
   }
 }
 
 void check_url(const Definition& definition, Flaws& flaws) {
-  const auto url = parse_url(definition.url);
+  const auto url = outbound::parse_url(definition.url);
   if (!url) {
     flaws.push_back({"url", definition.url.empty() ? "is missing" : url.error().text});
     return;
@@ -191,7 +183,7 @@ void check_statement(const Definition& definition, Flaws& flaws) {
 }
 
 void check_kafka_topic(std::string_view option, std::string_view topic, Flaws& flaws) {
-  if (!is_word(topic, 249, "._-") || topic == "." || topic == "..") {
+  if (!outbound::is_word(topic, 249, "._-") || topic == "." || topic == "..") {
     flaws.push_back({option, fmt::format("must name a topic of Kafka, with 1 to 249 of the "
                                          "characters a-z A-Z 0-9 . _ -, not `{}`",
                                          topic)});
@@ -199,7 +191,7 @@ void check_kafka_topic(std::string_view option, std::string_view topic, Flaws& f
 }
 
 void check_kafka(const Definition& definition, Flaws& flaws) {
-  if (const auto servers = parse_endpoints(definition.servers); !servers) {
+  if (const auto servers = outbound::parse_endpoints(definition.servers); !servers) {
     flaws.push_back({"servers", (definition.servers.empty() ? "is missing" : servers.error().text) +
                                     "; write HOST:PORT, separated by commas"});
   }
@@ -266,7 +258,7 @@ bool filters_overlap(std::string_view first, std::string_view second) {
 std::optional<Endpoint> endpoint_of_pattern(std::string_view pattern) {
   pattern.remove_prefix(pattern.starts_with("*.") ? 2 : 0);
   const bool has_port = !pattern.ends_with(']') && pattern.find(':') != std::string_view::npos;
-  const auto all = parse_endpoints(std::string(pattern) + (has_port ? "" : ":1"));
+  const auto all = outbound::parse_endpoints(std::string(pattern) + (has_port ? "" : ":1"));
   if (!all || all->size() != 1) {
     return std::nullopt;
   }
@@ -275,11 +267,9 @@ std::optional<Endpoint> endpoint_of_pattern(std::string_view pattern) {
 
 }  // namespace
 
-bool is_valid_name(std::string_view name) { return is_word(name, 48, "_-"); }
-
 Flaws flaws_of(const Definition& definition, std::span<const Definition> earlier) {
   Flaws flaws;
-  if (!is_valid_name(definition.name)) {
+  if (!outbound::is_valid_name(definition.name)) {
     flaws.push_back({"name", "must have 1 to 48 of the characters a-z A-Z 0-9 _ -"});
   } else if (std::ranges::count(earlier, definition.name, &Definition::name) > 0) {
     flaws.push_back({"name", fmt::format("another connector is called `{}`", definition.name)});
@@ -299,6 +289,47 @@ Flaws flaws_of(const Definition& definition, std::span<const Definition> earlier
   check_topics(definition, flaws);
   check_own_options(definition, flaws);
   return flaws;
+}
+
+std::optional<Flaw> obstacle_of(const Definition& definition) {
+  constexpr std::size_t kAmqpNameBytesMax = 255;
+  const bool is_rabbitmq = definition.kind == Kind::kRabbitmq;
+  const auto url = outbound::parse_url(definition.url);
+  if (!url || (!is_rabbitmq && definition.kind != Kind::kPostgresql)) {
+    return std::nullopt;
+  }
+  const auto path = percent_decoded(url->path);
+  if (!path) {
+    return Flaw{"url", is_rabbitmq ? "has a wrong %XX in its virtual host"
+                                   : "has a wrong %XX in its database"};
+  }
+  if (!is_rabbitmq) {
+    return definition.parameters.empty()
+               ? std::optional(Flaw{"parameters",
+                                    "is missing; the statement must take a parameter, such as $1"})
+               : std::nullopt;
+  }
+  if (const bool is_host = path->size() > kAmqpNameBytesMax + 1;
+      is_host || definition.exchange.size() > kAmqpNameBytesMax) {
+    return Flaw{
+        is_host ? "url" : "exchange",
+        "is too long; virtual host, exchange and queues need valid names of at most 255 bytes"};
+  }
+  if (definition.password_file.empty() && definition.certificate_file.empty()) {
+    return Flaw{"password_file",
+                "is missing; RabbitMQ needs a user with password_file, or certificate_file"};
+  }
+  return std::nullopt;
+}
+
+outbound::CredentialFiles files_of(const Definition& definition) {
+  return {.password = definition.password_file,
+          .token = definition.token_file,
+          .signing_key = definition.secret_file,
+          .tls = {definition.ca_file, definition.certificate_file, definition.key_file},
+          .password_form = definition.kind == Kind::kWebhook ? outbound::SecretForm::kSomeBytes
+                                                             : outbound::SecretForm::kAnyBytes,
+          .token_form = outbound::SecretForm::kWord};
 }
 
 bool share_a_session(const Definition& one, const Definition& other) {
@@ -325,10 +356,10 @@ bool overlaps(const Definition& definition) {
 
 std::vector<Endpoint> endpoints_of(const Definition& definition) {
   if (definition.kind == Kind::kKafka) {
-    const auto servers = parse_endpoints(definition.servers);
+    const auto servers = outbound::parse_endpoints(definition.servers);
     return servers ? *servers : std::vector<Endpoint>();
   }
-  const auto url = parse_url(definition.url);
+  const auto url = outbound::parse_url(definition.url);
   return url ? std::vector{url->endpoint} : std::vector<Endpoint>();
 }
 

@@ -7,20 +7,24 @@
 #include <string_view>
 #include <vector>
 
+#include <optional>
 #include "broker/connector/definition.h"
-#include "broker/connector/url.h"
+#include "broker/outbound/checks.h"
+#include "broker/outbound/credentials.h"
+#include "broker/outbound/url.h"
 
 namespace godwit::connector {
 
-struct Flaw {
-  std::string_view option;  // Such as "url".
-  std::string text;         // It continues a sentence that begins with the option.
-};
+using outbound::Endpoint;
+using outbound::Flaw;
 
-[[nodiscard]] bool is_valid_name(std::string_view name);
 // `earlier` holds the connectors from which this one must differ. No text quotes the URL.
 [[nodiscard]] std::vector<Flaw> flaws_of(const Definition& definition,
                                          std::span<const Definition> earlier = {});
+// Returns what blocks every attempt of a definition that has no flaws. It does not stop a node's
+// start.
+[[nodiscard]] std::optional<Flaw> obstacle_of(const Definition& definition);
+[[nodiscard]] outbound::CredentialFiles files_of(const Definition& definition);
 // Says whether two bridges use one client id at one host and port.
 [[nodiscard]] bool share_a_session(const Definition& one, const Definition& other);
 // Says whether a message that a bridge sends out can match one of its filters of `in`.

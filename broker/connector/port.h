@@ -18,14 +18,12 @@
 #include "base/time.h"
 #include "broker/connector/definition.h"
 #include "broker/connector/message.h"
+#include "broker/outbound/credentials.h"
+#include "broker/outbound/fault.h"
 
 namespace godwit::connector {
 
-struct Fault {
-  std::string text;  // This sentence is for the operator, and has no secret.
-  // A person has to act, as after 401 or a wrong certificate. The longest pause follows.
-  bool is_lasting = false;
-};
+using outbound::Fault;
 
 class Port {
  public:
@@ -52,8 +50,6 @@ class Port {
   // A trial only checks the target, beside the running connector. It must neither disturb that one
   // nor take or leave anything there. It has no messages, and `wait` returns false after `ready`.
   [[nodiscard]] virtual bool is_trial() const = 0;
-  // Reads a file of the definition, without its last line end.
-  [[nodiscard]] virtual Result<std::string, Fault> secret(const std::string& path) = 0;
   // This public name is the same on all nodes, and has 16 hexadecimal digits.
   [[nodiscard]] virtual std::string_view cluster_name() const = 0;
   // This name of the queue, of the same form, changes when its sequences begin anew.
@@ -84,6 +80,7 @@ class Port {
 };
 
 // An attempt returns success only after `wait` has returned false.
-using Attempt = Result<void, Fault> (*)(const Definition& definition, Port& port);
+using Attempt = Result<void, Fault> (*)(const Definition& definition,
+                                        const outbound::Credentials& credentials, Port& port);
 
 }  // namespace godwit::connector

@@ -300,6 +300,7 @@ Instant Front::next_deadline() const {
 
 void Front::set_policy(const access::Policy& policy, Turn& turn) {
   parts_->policy = policy;
+  parts_->gateway_port.rules_changed();
   parts_->long_fanouts.authorize_again();
   parts_->retained.authorize_again();
   parts_->sessions.for_each(

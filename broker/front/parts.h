@@ -121,7 +121,7 @@ struct Front::Parts {
   Wire wire;
   Throttle throttle;
   RateGate rate_gate{{settings, throttle, log}};
-  GatewayPort gateway_port{settings, connections, wire, probe, throttle};
+  GatewayPort gateway_port{{settings, policy, connections, wire, probe, throttle}};
   HeldLeases leases;
   RouteWait route_wait;
   Admission admission;

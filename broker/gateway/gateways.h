@@ -44,6 +44,7 @@ class Gateways {
   // Call it at most once a turn, before Front::tick, so that no turn goes round in circles.
   void advance(front::Turn& turn) {
     clients_.set_now(turn.now);
+    clients_.follow_rules();
     std::ranges::for_each(all_, &Gateway::advance, &Entry::second);
     clients_.advance(turn);
   }

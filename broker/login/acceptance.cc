@@ -56,6 +56,7 @@ Answer accept_with(const json& fields, const std::string& attributes_field,
         read_rules(field("acl"), "acl", answer.terms),
         read_superuser(field("is_superuser"), answer.terms),
         read_attribute_object(field(attributes_field), attributes_field, answer.terms),
+        read_client_id(fields, answer.binding.client_id),
         read_expire_at(field("expire_at"), answer)}) {
     if (!read) {
       return {Outcome::kRefused, read.error().text};

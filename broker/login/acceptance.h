@@ -8,8 +8,8 @@
 
 namespace godwit::login {
 
-// Reads roles, acl, is_superuser, expire_at and the attributes from the object `fields`. If one of
-// them is not understood, the login is refused.
+// Reads roles, acl, is_superuser, expire_at, clientid_override and the attributes from the object
+// `fields`. If one of them is not understood, the login is refused.
 [[nodiscard]] Answer accept_with(const nlohmann::json& fields, const std::string& attributes_field,
                                  const std::string& user_name);
 

@@ -4,7 +4,7 @@
 #include <set>
 
 #include "broker/access/address_range.h"
-#include "broker/connector/url.h"
+#include "broker/outbound/url.h"
 
 namespace godwit::login {
 namespace {
@@ -27,6 +27,10 @@ constexpr OwnOption kOwnOptions[] = {
     {"secret_file", &is_given<&Definition::secret_file>, "jwt"},
     {"issuer", &is_given<&Definition::issuer>, "jwt"},
     {"audience", &is_given<&Definition::audience>, "jwt"},
+    {"audiences", &is_given<&Definition::audiences>, "jwt"},
+    {"audience_claim", &is_given<&Definition::audience_claim>, "jwt"},
+    {"token_type", &is_given<&Definition::token_type>, "jwt"},
+    {"required_claims", &is_given<&Definition::required_claims>, "jwt"},
     {"user_claim", &is_given<&Definition::user_claim>, "jwt"},
     {"roles_claim", &is_given<&Definition::roles_claim>, "jwt"},
     {"rules_claim", &is_given<&Definition::rules_claim>, "jwt"},
@@ -37,6 +41,7 @@ constexpr OwnOption kOwnOptions[] = {
     {"cache_seconds", &is_given<&Definition::cache_seconds>, "http, postgresql"},
     {"cache_entries_max", &is_given<&Definition::cache_entries_max>, "http, postgresql"},
     {"body", &is_given<&Definition::body>, "http"},
+    {"accept_bare_200", &is_given<&Definition::accept_bare_200>, "http"},
     {"token_file", &is_given<&Definition::token_file>, "http"},
     {"password_file", &is_given<&Definition::password_file>, "postgresql"},
     {"query", &is_given<&Definition::query>, "postgresql"},
@@ -85,26 +90,17 @@ void refuse_tls_files(const Definition& definition, const char* why, Flaws& flaw
   }
 }
 
-void check_database_url(const connector::Url& url, Flaws& flaws) {
-  constexpr std::string_view kQueries[] = {"",
-                                           "sslmode=disable",
-                                           "sslmode=allow",
-                                           "sslmode=prefer",
-                                           "sslmode=require",
-                                           "sslmode=verify-ca",
-                                           "sslmode=verify-full"};
+void check_database_url(const outbound::Url& url, Flaws& flaws) {
   if (url.scheme != "postgresql") {
     flaws.push_back({"url", "must begin with postgresql://"});
-  } else if (std::ranges::count(kQueries, url.query) == 0) {
-    flaws.push_back({"url",
-                     "may have only ?sslmode= with one of disable, allow, prefer, require, "
-                     "verify-ca, verify-full"});
+  } else if (const auto flaw = outbound::flaw_of_database_query(url.query)) {
+    flaws.push_back(*flaw);
   }
 }
 
 void check_server(const Definition& definition, Flaws& flaws) {
   const auto [option, text] = url_option_of(definition);
-  const auto url = connector::parse_url(text);
+  const auto url = outbound::parse_url(text);
   if (!url) {
     flaws.push_back({option, text.empty() ? "is missing" : url.error().text});
     return;
@@ -134,8 +130,19 @@ void check_token_options(const Definition& definition, Flaws& flaws) {
   if (definition.issuer.empty()) {
     flaws.push_back({"issuer", "is missing; write what the tokens have as `iss`"});
   }
-  if (definition.audience.empty()) {
+  if (definition.audience.empty() && definition.audiences.empty()) {
     flaws.push_back({"audience", "is missing; without it a token for any other service would do"});
+  }
+  if (std::ranges::count(definition.audiences, "") > 0) {
+    flaws.push_back({"audiences", "must not have an empty text"});
+  }
+  if (definition.audience_claim.empty()) {
+    flaws.push_back({"audience_claim", "must name a claim, such as `aud`"});
+  }
+  if (std::ranges::any_of(definition.required_claims, [](std::string_view entry) {
+        return entry.empty() || entry.starts_with('=');
+      })) {
+    flaws.push_back({"required_claims", "must have entries of the form CLAIM or CLAIM=VALUE"});
   }
   if (definition.user_claim.empty()) {
     flaws.push_back({"user_claim", "must name a claim, such as `sub`"});
@@ -168,7 +175,7 @@ Flaws flaws_of(const Definition& definition, std::span<const Definition> earlier
     flaws.push_back(
         {"name", "there may be at most " + std::to_string(kAuthenticatorsMax) + " authenticators"});
   }
-  if (!connector::is_valid_name(definition.name)) {
+  if (!outbound::is_valid_name(definition.name)) {
     flaws.push_back({"name", "must have 1 to 48 of the characters a-z A-Z 0-9 _ -"});
   } else if (std::ranges::count(earlier, definition.name, &Definition::name) > 0) {
     flaws.push_back({"name", "another authenticator is called `" + definition.name + '`'});
@@ -193,7 +200,7 @@ Flaws flaws_of(const Definition& definition, std::span<const Definition> earlier
 
 std::optional<Flaw> unprotected_server(const Definition& definition) {
   const auto [option, text] = url_option_of(definition);
-  const auto url = connector::parse_url(text);
+  const auto url = outbound::parse_url(text);
   if (!url || is_this_machine(url->endpoint.host)) {
     return std::nullopt;
   }
@@ -208,6 +215,15 @@ std::optional<Flaw> unprotected_server(const Definition& definition) {
     return Flaw{option, risk + "use ?sslmode=verify-full"};
   }
   return std::nullopt;
+}
+
+outbound::CredentialFiles files_of(const Definition& definition) {
+  return {.password = definition.password_file,
+          .token = definition.token_file,
+          .signing_key = definition.secret_file,
+          .tls = {definition.ca_file, definition.certificate_file, definition.certificate_key_file,
+                  "certificate_key_file"},
+          .verifies = true};
 }
 
 std::pair<std::string_view, std::string_view> name_and_claim(std::string_view entry) {

@@ -8,12 +8,12 @@
 #include <utility>
 #include <vector>
 
-#include "broker/connector/checks.h"
 #include "broker/login/definition.h"
+#include "broker/outbound/credentials.h"
 
 namespace godwit::login {
 
-using connector::Flaw;
+using outbound::Flaw;
 
 // `earlier` holds the authenticators before this one, and `listeners` the names of all listeners.
 // No text quotes a URL.
@@ -23,6 +23,8 @@ using connector::Flaw;
 
 // Returns a flaw if the server is on another machine, and no certificate has to prove who it is.
 [[nodiscard]] std::optional<Flaw> unprotected_server(const Definition& definition);
+
+[[nodiscard]] outbound::CredentialFiles files_of(const Definition& definition);
 
 // Splits an entry of Definition::attribute_claims.
 [[nodiscard]] std::pair<std::string_view, std::string_view> name_and_claim(std::string_view entry);

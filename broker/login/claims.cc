@@ -7,6 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "broker/login/acl.h"
+
 namespace godwit::login {
 namespace {
 
@@ -14,83 +16,6 @@ using nlohmann::json;
 
 auto flawed(std::string_view source, std::string_view flaw) {
   return fail(Error{std::string(source).append(" ").append(flaw)});
-}
-
-// Replaces a placeholder of EMQX by Godwit's. Returns false if the level has an unknown one.
-bool translate(access::PatternLevel& level) {
-  using Level = access::PatternLevel::Kind;
-  constexpr std::string_view kAttribute = "${client_attrs.";
-  const std::string text = level.text;
-  if (text == "${clientid}" || text == "${username}") {
-    level = {text == "${clientid}" ? Level::kClientId : Level::kUserName, {}};
-    return true;
-  }
-  if (text.starts_with(kAttribute) && text.ends_with('}')) {
-    level = {Level::kAttribute,
-             text.substr(kAttribute.size(), text.size() - kAttribute.size() - 1)};
-    return access::is_attribute_name(level.text);
-  }
-  return text.find("${") == std::string::npos;
-}
-
-// Returns the flaw of the rule, or nothing if it was added.
-std::optional<std::string_view> add_rule(bool allow, const json& action, const json& topic,
-                                         access::GrantTerms& terms) {
-  access::Permission rule{.allow = allow,
-                          .publish = action == "publish" || action == "pub" || action == "all",
-                          .subscribe = action == "subscribe" || action == "sub" || action == "all"};
-  if (!rule.publish && !rule.subscribe) {
-    return "has an action other than publish, subscribe or all";
-  }
-  const std::string text = topic.is_string() ? topic.get<std::string>() : "";
-  if (text.starts_with("eq ")) {
-    return "has a topic with eq, which is not supported";
-  }
-  auto pattern = access::parse_pattern(text);
-  if (!pattern) {
-    return "has a topic that is no topic filter";
-  }
-  for (access::PatternLevel& level : *pattern) {
-    if (!translate(level)) {
-      return "has a placeholder that is unknown or no whole level";
-    }
-  }
-  rule.pattern = std::move(*pattern);
-  terms.rules.push_back(std::move(rule));
-  return std::nullopt;
-}
-
-std::optional<std::string_view> add_listed_rules(const json& list, access::GrantTerms& terms) {
-  for (const json& entry : list) {
-    if (entry.size() != 3 || !entry.contains("permission") || !entry.contains("action") ||
-        !entry.contains("topic")) {
-      return "has an entry whose parts are not exactly permission, action and topic (qos and "
-             "retain are not supported)";
-    }
-    const bool allow = entry["permission"] == "allow";
-    if (!allow && entry["permission"] != "deny") {
-      return "has a permission other than allow or deny";
-    }
-    if (const auto flaw = add_rule(allow, entry["action"], entry["topic"], terms)) {
-      return flaw;
-    }
-  }
-  return std::nullopt;
-}
-
-// In this older form, EMQX denies whatever is not listed.
-std::optional<std::string_view> add_topic_lists(const json& lists, access::GrantTerms& terms) {
-  for (const auto& list : lists.items()) {
-    if (!list.value().is_array()) {
-      return "has a part that is no list of topics";
-    }
-    for (const json& topic : list.value()) {
-      if (const auto flaw = add_rule(true, list.key(), topic, terms)) {
-        return flaw;
-      }
-    }
-  }
-  return add_rule(false, "all", "#", terms);
 }
 
 // Checks a text before it becomes a tree, in time proportional to its size.
@@ -175,9 +100,15 @@ Result<void> read_rules(const json& value, std::string_view source, access::Gran
     return flawed(source, "is no list of rules");
   }
   terms.rules_source = source;
-  const auto flaw =
-      value.is_array() ? add_listed_rules(value, terms) : add_topic_lists(value, terms);
+  const auto flaw = add_acl(value, terms.rules);
   return flaw ? flawed(source, *flaw) : Result<void>();
+}
+
+Result<void> read_client_id(const json& fields, std::string& client_id) {
+  constexpr const char* kName = "clientid_override";
+  const json value = fields.value(kName, json());
+  client_id = value.is_string() ? value.get<std::string>() : "";
+  return value.is_string() || value.is_null() ? Result<void>() : flawed(kName, "is no text");
 }
 
 }  // namespace godwit::login

@@ -20,9 +20,11 @@ namespace godwit::login {
 // Reads a text, an integer or a boolean. Null means that the attribute is missing.
 [[nodiscard]] Result<void> read_attribute(std::string_view name, const nlohmann::json& value,
                                           std::string_view source, access::GrantTerms& terms);
-// Reads a list of {permission, action, topic}, or an object with the lists pub, sub and all. Null
-// means that there is no list.
+// See acl.h. Null means that there is no list.
 [[nodiscard]] Result<void> read_rules(const nlohmann::json& value, std::string_view source,
                                       access::GrantTerms& terms);
+
+// Reads clientid_override, with which EMQX replaces the id that a client has chosen.
+[[nodiscard]] Result<void> read_client_id(const nlohmann::json& fields, std::string& client_id);
 
 }  // namespace godwit::login

@@ -41,6 +41,10 @@ struct Definition {
   std::string secret_file = {};  // It holds the key of HS256, HS384 and HS512.
   std::string issuer = {};
   std::string audience = {};
+  std::vector<std::string> audiences = {};  // Each of these will do too.
+  std::string audience_claim = "aud";
+  std::string token_type = {};                    // If it is set, the header `typ` must have it.
+  std::vector<std::string> required_claims = {};  // Each is CLAIM or CLAIM=VALUE.
   std::string user_claim = "sub";
   std::string roles_claim = {};
   std::string rules_claim = "acl";
@@ -56,6 +60,7 @@ struct Definition {
   // HTTP. Each entry is FIELD=${PLACEHOLDER} or FIELD=TEXT. Empty: clientid, username and password.
   std::vector<std::string> body = {};
   std::string token_file = {};  // It holds a bearer token for the service.
+  bool accept_bare_200 = false;
 
   // PostgreSQL
   std::string password_file = {};

@@ -54,7 +54,7 @@ Result<Accepted> check_answer(const Definition& definition, Answer answer) {
     }
   }
   return Accepted{std::move(answer.user_name), *std::move(grant),
-                  answer.ends_milliseconds_since_1970};
+                  answer.ends_milliseconds_since_1970, std::move(answer.binding)};
 }
 
 Result<access::AuthenticationResult> admit(const Definition& definition, const Accepted& accepted,
@@ -67,14 +67,24 @@ Result<access::AuthenticationResult> admit(const Definition& definition, const A
       credentials.client_id != accepted.user_name) {
     return fail(Error{"the client id differs from the user name"});
   }
+  const Binding& binding = accepted.binding;
+  if (!binding.client_id.empty() &&
+      binding.client_id !=
+          (credentials.origin.is_local ? accepted.user_name : credentials.client_id)) {
+    return fail(Error{"the client id differs from clientid_override"});
+  }
+  if (!binding.thumbprint.empty() && binding.thumbprint != credentials.origin.thumbprint) {
+    return fail(Error{"the token's cnf names a certificate that the client has not shown"});
+  }
   if (accepted.has_ended(moment.milliseconds_since_1970)) {
     return fail(Error{"the login has expired"});
   }
   const std::optional<std::uint64_t>& ends = accepted.ends_milliseconds_since_1970;
-  return access::AuthenticationResult{
-      .verdict = access::AuthenticationVerdict::kAccepted,
-      .principal = {TenantId(), accepted.user_name, accepted.grant},
-      .end = ends ? end_of(definition, *ends, moment) : access::LoginEnd()};
+  access::LoginEnd end = ends ? end_of(definition, *ends, moment) : access::LoginEnd();
+  end.reuse_until = credentials.origin.is_local ? accepted.asked_again_at : kNever;
+  return access::AuthenticationResult{.verdict = access::AuthenticationVerdict::kAccepted,
+                                      .principal = {TenantId(), accepted.user_name, accepted.grant},
+                                      .end = end};
 }
 
 }  // namespace godwit::login

@@ -15,6 +15,8 @@ struct Accepted {
   std::string user_name;
   access::Grant grant;
   std::optional<std::uint64_t> ends_milliseconds_since_1970;
+  Binding binding = {};
+  Instant asked_again_at = kNever;  // No cache may stand in for the server from then on.
 
   [[nodiscard]] bool has_ended(std::uint64_t milliseconds_since_1970) const {
     return ends_milliseconds_since_1970.value_or(UINT64_MAX) <= milliseconds_since_1970;

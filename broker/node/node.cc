@@ -100,20 +100,20 @@ Node::Node(config::Loaded loaded, const Needs& needs, std::unique_ptr<ShardStore
              .queue_max = config_.limits.waiting_logins_max,
              .cache_key = random_key()},
             {logins_.authenticators(), pool_metrics_}),
-      chain_({.behind = pool_,
-              .clock = needs.clock,
-              .log = access_log_,
-              .is_local_user =
-                  [this](auto name) {
-                    // A removed user keeps its name, so that no authenticator lets it in again.
-                    return logins_.authenticators()->passwords.knows(name) ||
-                           access_.state()->stored.users().find(name).has_value();
-                  },
-              .can_store_grants =
-                  [this] { return shards_->cluster().has(membership::Feature::kGrants); },
-              .lack_of_grants = describe_lack(membership::Feature::kGrants),
-              .listener_names = config::listener_names(config_.listeners),
-              .directory = config_.has_disk() ? config_.storage.directory : ""}),
+      chain_(
+          {.behind = pool_,
+           .clock = needs.clock,
+           .log = access_log_,
+           .is_local_user =
+               [this](auto name) {
+                 // A removed user keeps its name, so that no authenticator lets it in again.
+                 return logins_.authenticators()->passwords.knows(name) ||
+                        access_.state()->stored.users().find(name).has_value();
+               },
+           .has_feature = [this](auto feature) { return shards_->cluster().has(feature); },
+           .keys_changed = [this] { service_.post([this] { access_.forget_gateway_logins(); }); },
+           .listener_names = config::listener_names(config_.listeners),
+           .directory = config_.has_disk() ? config_.storage.directory : ""}),
       spans_(config_, files_.tracing_ca, needs.clock, needs.sink),
       connections_max_(os::connections_that_fit(
           config_.limits.connections_max, os::raise_open_files_limit(), files_of_others(config_))),

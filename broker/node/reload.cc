@@ -141,6 +141,7 @@ admin::ReloadFacts Reload::everything() {
   const bool has_new_certificates = std::exchange(stamp_, stamp) != stamp;
   apply(next, *files);
   const bool has_new_authenticators = needs_.chain.configure(files->authenticators);
+  needs_.access.forget_gateway_logins();  // Until now, the former authenticators let clients in.
   const std::size_t changed = (has_new_authenticators ? 1U : 0U) + changes.reloadable.size() +
                               users.added + users.removed + users.changed +
                               (has_new_rules ? 1U : 0U) + (has_new_certificates ? 1U : 0U);
@@ -205,6 +206,7 @@ void Reload::apply(const config::Config& wanted, const config::LoadedFiles& file
   users_ = files.access.users;
   rules_ = files.access.rules;
   config::log_warnings(needs_.log, files.access);
+  config::log_warnings(needs_.log, files.authenticators);
   take(files.certificates);
   probe_.configuration(true);
 }

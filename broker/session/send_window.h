@@ -25,6 +25,15 @@ struct InFlight {
   std::uint16_t share = 0;  // See OutgoingMessage, also for `kept` and `publisher`.
   mqtt::PacketId kept = mqtt::kNoPacketId;
   std::uint32_t publisher = 0;
+
+  [[nodiscard]] bool can_return() const { return share != 0 && state == SendState::kAwaitPuback; }
+  [[nodiscard]] OutgoingMessage outgoing() const {
+    return {.message = message,
+            .share = share,
+            .publisher = publisher,
+            .kept = kept,
+            .identifiers = {}};
+  }
 };
 
 // The result of processing an acknowledgement.
@@ -47,6 +56,9 @@ class SendWindow {
   AckOutcome puback(mqtt::PacketId id);
   AckOutcome pubrec(mqtt::PacketId id, bool error);
   AckOutcome pubcomp(mqtt::PacketId id);
+
+  // Returns null for an id that is not in flight.
+  [[nodiscard]] InFlight* find(mqtt::PacketId id);
 
   // The origin of a message in flight.
   struct Origin {
@@ -71,7 +83,6 @@ class SendWindow {
   [[nodiscard]] std::size_t bytes() const { return bytes_; }
 
  private:
-  [[nodiscard]] InFlight* find(mqtt::PacketId id);
   void release_message(InFlight& entry);
   void finish(InFlight& entry);
   void grow();

@@ -45,6 +45,9 @@ enum class Feature : std::uint8_t {
   kGrants,
   kRulesWithGrants,
   kManyUsers,
+  kExtendedGrants,
+  kFilterRules,
+  kExtendedHashes,
 };
 
 struct FeatureRow {
@@ -65,6 +68,10 @@ inline constexpr auto kFeatures = std::to_array<FeatureRow>({
     {Feature::kGrants, 3, "Authenticators"},
     {Feature::kRulesWithGrants, 3, "Stored rules with roles or attributes"},
     {Feature::kManyUsers, 3, "Imports of users, drawn secrets, and more than 10000 stored records"},
+    {Feature::kExtendedGrants, 4,
+     "Logins with more than 32 roles or rules, or with qos, retain or eq in a rule"},
+    {Feature::kFilterRules, 4, "Stored rules that deny a filter"},
+    {Feature::kExtendedHashes, 4, "Stored hashes of Django, or with more than 1000000 iterations"},
 });
 
 [[nodiscard]] constexpr const FeatureRow& row_of(Feature feature) {

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <vector>
 
 #include "base/check.h"
 #include "broker/gateway/amqp/connection.h"
@@ -70,6 +71,8 @@ class Stage final : private Port {
       case Step::kBrokerMood:
         code_ = std::array<std::uint8_t, 4>{0, 0x80, 0x87, 0x97}[argument % 4];
         is_silent_ = (argument & 4U) != 0;
+        rules_version_ += argument / 8 % 2;
+        verdicts_ = argument / 16;
         return;
       case Step::kBrokerLost:
         answers_.erase(MqttId{argument % 8});
@@ -148,6 +151,13 @@ class Stage final : private Port {
       connection_.receive(as_bytes(input_), now_);
       input_.clear();
     }
+    if (!is_silent_) {
+      for (const auto& [id, topics] : std::exchange(questions_, {})) {
+        const unsigned bit = topics == "a/b" ? 1U : topics == "dead" ? 2U : 4U;
+        connection_.receive_verdict(id, topics, (verdicts_ & bit) != 0, now_);
+        connection_.tick(now_);
+      }
+    }
     for (auto next = answers_.begin(); next != answers_.end() && !is_silent_;) {
       if (next->second.empty()) {
         ++next;
@@ -175,6 +185,11 @@ class Stage final : private Port {
     CHECK(is_new && answers_.size() <= 2 * settings_.links_max + 1);
   }
   void pause_mqtt(MqttId id, bool /*is_paused*/) override { CHECK(answers_.contains(id)); }
+  [[nodiscard]] std::uint32_t rules_version() const override { return rules_version_; }
+  void ask_rules(MqttId id, std::string_view topics) override {
+    CHECK(answers_.contains(id) && !topics.empty());
+    questions_.emplace_back(id, topics);
+  }
   void close_mqtt(MqttId id) override {
     const std::size_t erased = answers_.erase(id);
     CHECK(erased == 1);
@@ -220,6 +235,9 @@ class Stage final : private Port {
   Counters counters_;
   Instant now_;
   std::map<MqttId, Bytes> answers_;
+  std::vector<std::pair<MqttId, std::string>> questions_;
+  std::uint32_t rules_version_ = 0;
+  unsigned verdicts_ = 0;  // It has a bit for each of the two topics, and one for all filters.
   std::string input_;
   std::size_t next_id_ = 0;
   std::uint16_t last_packet_ = 0;

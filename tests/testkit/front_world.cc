@@ -68,10 +68,11 @@ FrontWorld::FrontWorld(const WorldOptions& options)
   settle();
 }
 
-TestClient& FrontWorld::open(std::size_t thread, bool answered_early) {
+TestClient& FrontWorld::open(std::size_t thread, bool answered_early, front::PeerKind kind) {
   front::Turn turn{now_};
   front::PeerInfo peer{"test", "tcp"};
   peer.answered_early = answered_early;
+  peer.kind = kind;
   const auto index = threads_[thread].front->accept(std::move(peer), turn);
   if (!index) {
     throw std::runtime_error("the connection was not taken");

@@ -80,7 +80,8 @@ class FrontWorld {
   ~FrontWorld();
 
   // Opens a network connection to one of the fronts, and sends nothing.
-  TestClient& open(std::size_t thread = 0, bool answered_early = false);
+  TestClient& open(std::size_t thread = 0, bool answered_early = false,
+                   front::PeerKind kind = front::PeerKind::kClient);
   // Opens, sends CONNECT, and expects a CONNACK with success.
   TestClient& connect(std::string_view client_id, const mqtt::Connect& options = plain_connect(),
                       std::size_t thread = 0);

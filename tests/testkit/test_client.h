@@ -86,6 +86,7 @@ class TestClient {
   [[nodiscard]] bool was_heard() const { return unsent_.empty(); }
   // Returns the thread that now serves the connection.
   [[nodiscard]] std::size_t thread() const { return thread_; }
+  [[nodiscard]] front::ConnectionIndex connection_index() const { return index_; }
 
   mqtt::ProtocolVersion version = mqtt::ProtocolVersion::k3_1_1;
   bool closed = false;  // The broker has closed the connection.

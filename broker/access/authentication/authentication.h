@@ -46,9 +46,10 @@ class AuthenticationExchange {
 
 // Says where a client comes from.
 struct Origin {
-  std::string address = {};    // Such as "192.0.2.7:40312".
-  std::uint16_t listener = 0;  // This is a position in config::listener_names.
-  bool is_local = false;       // A gateway has made the client and its id.
+  std::string address = {};     // Such as "192.0.2.7:40312".
+  std::uint16_t listener = 0;   // This is a position in config::listener_names.
+  bool is_local = false;        // A gateway has made the client and its id.
+  std::string thumbprint = {};  // This is the SHA-256 of its certificate in base64, if it has one.
 };
 
 // Holds the credentials of a CONNECT without an Authentication Method. The struct owns its data,
@@ -78,6 +79,7 @@ using AuthenticationQuestion = std::variant<Credentials, ExchangeStep>;
 struct LoginEnd {
   std::uint64_t milliseconds_since_1970 = 0;  // This is the end as it was given; 0 means none.
   Instant disconnect_at = kNever;             // The connection ends then, with 0xA0.
+  Instant reuse_until = kNever;  // From then on, a gateway logs in again for a new request.
 };
 
 struct AuthenticationResult {

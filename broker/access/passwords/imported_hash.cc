@@ -13,6 +13,7 @@ namespace {
 // These are in the order of ImportedHash::Form.
 constexpr std::string_view kImportedPrefixes[] = {"$sha256$prefix$", "$sha256$suffix$",
                                                   "$pbkdf2-sha256$", "$pbkdf2-sha512$"};
+constexpr std::string_view kDjangoPrefix = "pbkdf2_sha256$";
 constexpr std::size_t kImportedSaltBytesMax = 128;
 
 template <class Number>
@@ -53,6 +54,10 @@ std::optional<std::string> demands_of_imported_form(std::string_view text) {
   if (text.starts_with("$sha256$")) {
     return "a whole $sha256$prefix$salt$digest or $sha256$suffix$salt$digest with a salt in base64";
   }
+  if (text.starts_with("pbkdf2_")) {
+    return "a whole pbkdf2_sha256$iterations$salt$digest of Django with at most " +
+           std::to_string(kPbkdf2IterationsMax) + " iterations";
+  }
   if (text.starts_with("$pbkdf2")) {
     return "a whole $pbkdf2-sha256$iterations$salt$digest or $pbkdf2-sha512$… with a salt in "
            "base64 and at most " +
@@ -61,7 +66,20 @@ std::optional<std::string> demands_of_imported_form(std::string_view text) {
   return std::nullopt;
 }
 
+bool is_extended_hash(std::string_view text) {
+  constexpr std::uint32_t kFormerIterationsMax = 1'000'000;
+  const auto hash = ImportedHash::parse(text);
+  return hash && (text.starts_with(kDjangoPrefix) || hash->iterations > kFormerIterationsMax);
+}
+
 std::optional<ImportedHash> ImportedHash::parse(std::string_view text) {
+  if (text.starts_with(kDjangoPrefix)) {
+    const auto parts = split(text, '$');
+    std::uint32_t count = 0;
+    return parts.size() == 4 && read_whole_number(parts[1], count, 10)
+               ? make(Form::kPbkdf2Sha256, count, as_bytes(parts[2]), parts[3])
+               : std::nullopt;
+  }
   const auto* prefix = std::ranges::find_if(
       kImportedPrefixes, [&](std::string_view one) { return text.starts_with(one); });
   if (prefix == std::end(kImportedPrefixes)) {

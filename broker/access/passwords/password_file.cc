@@ -10,6 +10,7 @@
 #include "broker/access/passwords/imported_hash.h"
 #include "broker/access/passwords/mosquitto_hash.h"
 #include "broker/access/passwords/password_line.h"
+#include "broker/mqtt/text/user_name.h"
 
 namespace godwit::access {
 namespace {
@@ -56,6 +57,10 @@ std::optional<std::string> find_doubt(std::string_view user_name) {
   const std::string name = "\"" + std::string(user_name) + "\"";
   if (user_name.starts_with('#')) {
     return name + " is a user who can log in; to make the line a comment, put a space behind #";
+  }
+  if (user_name.starts_with('"') || user_name.starts_with('\'')) {
+    return "the quotes are a part of the name " + std::string(user_name) +
+           ", and a client has to send them";
   }
   if (const std::string_view odd = odd_character_in(user_name); !odd.empty()) {
     return "a client has to send exactly the name " + name + ", but " + std::string(odd);
@@ -151,10 +156,9 @@ bool PasswordFile::can_be_added(std::string_view user_name) {
 }
 
 bool PasswordFile::valid_user_name(std::string_view user_name) {
-  const auto forbidden = [](char c) {
-    return c == ':' || static_cast<unsigned char>(c) < 0x20 || c == '\x7F';
-  };
+  const auto forbidden = [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == '\x7F'; };
   return !user_name.empty() && user_name.size() <= kUserNameBytesMax &&
+         mqtt::end_of_user_name(user_name) == user_name.size() &&
          std::ranges::none_of(user_name, forbidden);
 }
 

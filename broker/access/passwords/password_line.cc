@@ -10,6 +10,7 @@
 #include "broker/access/passwords/mosquitto_hash.h"
 #include "broker/access/passwords/password_file.h"
 #include "broker/access/passwords/scram_verifier.h"
+#include "broker/mqtt/text/user_name.h"
 
 namespace godwit::access {
 namespace {
@@ -82,7 +83,7 @@ std::optional<PasswordLine> PasswordLine::parse(std::string_view line) {
   if (content.empty()) {
     return std::nullopt;
   }
-  const std::size_t colon = std::min(line.find(':'), line.size());
+  const std::size_t colon = mqtt::end_of_user_name(line);
   const std::string_view name = line.substr(0, colon);
   const std::string_view rest = without_blanks(line.substr(std::min(colon + 1, line.size())));
   const std::string_view hash = rest.substr(0, rest.find_first_of(" \t"));

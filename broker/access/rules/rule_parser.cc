@@ -104,7 +104,11 @@ std::optional<std::string> parse_what(Words& words, Rule& rule) {
   const std::string written = words.next().value_or("");
   const std::string word = in_lower_case(written);
   rule.publish = word == "publish" || word == "any";
-  rule.subscribe = word == "subscribe" || word == "any";
+  rule.conditions.is_exact = word == "filter";
+  rule.subscribe = word == "subscribe" || word == "any" || rule.conditions.is_exact;
+  if (rule.conditions.is_exact && rule.allow) {
+    return "only a deny names a filter; an earlier `allow … subscribe` makes an exception to it";
+  }
   if (rule.publish || rule.subscribe) {
     return std::nullopt;
   }
@@ -136,6 +140,38 @@ std::optional<std::string> parse_topics(Words& words, Rule& rule) {
   return std::nullopt;
 }
 
+// Other brokers give such levels a meaning.
+std::string_view doubt_about_level(std::string_view level, bool is_allow) {
+  const auto has = [&](std::string_view part) {
+    return level.find(part) != std::string_view::npos;
+  };
+  if (has("%{")) {
+    return "%{NAME} stands only for a whole level, so it is plain text here";
+  }
+  if (!is_allow && placeholder_of_emqx(level)) {
+    return "${…} is read as a placeholder only in a deny, and not by versions up to 0.3.0; write "
+           "%u, %c or %{NAME}";
+  }
+  std::string lower = in_lower_case(level);
+  std::erase(lower, '_');
+  if (has("${") || lower == "%u" || lower == "%c" || lower == "$username" || lower == "$clientid" ||
+      lower.find("{username}") != std::string::npos ||
+      lower.find("{clientid}") != std::string::npos) {
+    return "a placeholder such as ${username} is plain text here; write %u, %c or %{NAME} as a "
+           "whole level";
+  }
+  return level == "*" || level == "**" ? "* is plain text; the wildcards are + and #" : "";
+}
+
+// In an allow such a level stays plain text, so that an upgrade widens no rights.
+void take_foreign_placeholders(Rule& rule) {
+  for (PatternLevel& level : rule.pattern) {
+    if (auto placeholder = rule.allow ? std::nullopt : placeholder_of_emqx(level.text)) {
+      level = *std::move(placeholder);
+    }
+  }
+}
+
 RuleOrSentence parse_rule(Words words) {
   Rule rule;
   for (const auto parse : {parse_verdict, parse_who, parse_what, parse_topics}) {
@@ -161,6 +197,7 @@ Result<std::vector<Rule>, std::vector<Error>> parse_rules(std::string_view text,
     }
     RuleOrSentence rule = parse_rule(words);
     if (rule) {
+      take_foreign_placeholders(*rule);
       rules.push_back(std::move(*rule));
     } else {
       errors.push_back(error_at(file_name, lines.number(), with_odd_character(rule.error(), line)));
@@ -172,9 +209,21 @@ Result<std::vector<Rule>, std::vector<Error>> parse_rules(std::string_view text,
   return rules;
 }
 
-bool has_stray_placeholder(std::string_view line) {
+std::string_view doubt_about_rule(std::string_view line) {
   const RuleOrSentence rule = parse_rule(Words(line));
-  return rule && has_stray_placeholder(rule->pattern);
+  if (!rule) {
+    return {};
+  }
+  const std::string& top = rule->pattern.front().text;
+  if (top.starts_with("eq ") || (top == "eq" && rule->pattern.size() == 1)) {
+    return "eq is a part of the topic here; `deny WHO filter FILTER` refuses exactly one filter";
+  }
+  for (const PatternLevel& level : rule->pattern) {
+    if (const std::string_view doubt = doubt_about_level(level.text, rule->allow); !doubt.empty()) {
+      return doubt;
+    }
+  }
+  return {};
 }
 
 }  // namespace godwit::access

@@ -13,7 +13,7 @@ namespace godwit::access {
 [[nodiscard]] Result<std::vector<Rule>, std::vector<Error>> parse_rules(std::string_view text,
                                                                         std::string_view file_name);
 
-// Returns true if the line is a rule whose topics have `%{` as plain text.
-[[nodiscard]] bool has_stray_placeholder(std::string_view line);
+// Says why a valid rule may not mean what its writer thinks, or returns an empty text.
+[[nodiscard]] std::string_view doubt_about_rule(std::string_view line);
 
 }  // namespace godwit::access

@@ -246,7 +246,11 @@ Outcome<RecordReply> Agent::reply_to(const RecordQuestion& question) {
                     .knows_certificates = true,
                     .ignores_user_names = host_.access()->ignores_user_names,
                     .lacks_user = !host_.access()->has_user(question.user)};
-  return after(visits_.fronts([](front::Front& /*front*/, front::Turn& /*turn*/) {}), reply);
+  const auto visited = visits_.fronts([&](front::Front& front, front::Turn& turn) {
+    reply.serves_user =
+        reply.serves_user || (!question.user.empty() && front.steering(turn).serves(question.user));
+  });
+  return after(visited, reply);
 }
 
 Outcome<ConfigurationReply> Agent::reply_to(const ConfigurationQuestion& /*question*/) {

@@ -387,15 +387,17 @@ struct RecordReply {
   bool knows_certificates = false;
   bool ignores_user_names = false;
   bool lacks_user = false;
+  bool serves_user = false;  // The user is connected. Version 0.3.0 does not say so.
 };
-GODWIT_FIELDS(RecordReply, knows_ranges, knows_certificates, ignores_user_names, lacks_user);
+GODWIT_FIELDS(RecordReply, knows_ranges, knows_certificates, ignores_user_names, lacks_user,
+              serves_user);
 
 // The reply comes when the node has applied this record.
 struct RecordQuestion {
   using Reply = RecordReply;
   std::string key;    // From feature level 3 on, the empty key stands for all committed records.
   std::string value;  // It is empty for a record that is removed.
-  std::string user = {};  // The reply says whether the node lacks this user.
+  std::string user = {};  // The reply says whether the node lacks or serves this user.
 };
 GODWIT_FIELDS(RecordQuestion, key, value, user);
 

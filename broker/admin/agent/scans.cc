@@ -192,14 +192,14 @@ Holding look_at(const session::SessionView& view, const LookQuestion& question,
 }
 
 std::optional<RightsFacts> describe_rights(const access::Policy& policy,
-                                           const access::Subject& subject, access::Action action,
-                                           mqtt::TopicName topic) {
+                                           const access::Subject& subject,
+                                           const access::Request& request, mqtt::TopicName topic) {
   const access::Grant& grant = subject.principal.grant;
   if (grant.empty()) {
     return std::nullopt;
   }
-  RightsFacts facts{grant->authenticator, policy.authorize(subject, action, topic)};
-  if (const auto decision = policy.decision(subject, action, topic)) {
+  RightsFacts facts{grant->authenticator, policy.authorize(subject, request, topic)};
+  if (const auto decision = policy.decision(subject, request, topic)) {
     facts.rule = decision->rule;
     facts.is_of_login = decision->is_of_grant;
     facts.claims = decision->sources;

@@ -77,7 +77,7 @@ void keep_later(std::optional<session::ClosingFacts>& kept,
 // Returns nothing for a subject without a grant.
 [[nodiscard]] std::optional<RightsFacts> describe_rights(const access::Policy& policy,
                                                          const access::Subject& subject,
-                                                         access::Action action,
+                                                         const access::Request& request,
                                                          mqtt::TopicName topic);
 
 // A grant travels in a reply as Base64. Any other text gives a grant that allows nothing.

@@ -160,16 +160,13 @@ std::size_t StoredAccess::count(std::string_view kind) const {
   return &map == &other_records_ ? all(kind).size() : map.size();
 }
 
-std::shared_ptr<const access::Policy> StoredAccess::rules_before(
-    std::shared_ptr<const access::Policy> file) const {
-  std::string text;
-  for (const Entry& entry : all(kRuleRecord)) {
-    // Only a later version could have stored a rule that this one cannot read.
-    if (access::Policy::parse(entry.record.text, "")) {
-      text += entry.record.text + '\n';
-    }
-  }
-  return text.empty() ? std::move(file) : file->behind(*access::Policy::parse(text, "").value());
+std::vector<access::StoredRule> StoredAccess::rules(const PackedMap& keys) const {
+  std::vector<access::StoredRule> found;
+  keys.for_each([&](std::string_view key, std::string_view /*value*/) {
+    const std::optional<Entry> entry = find(key);
+    found.push_back({name_in(key), entry ? entry->record.text : ""});
+  });
+  return found;
 }
 
 std::shared_ptr<const access::Bans> StoredAccess::bans() const {

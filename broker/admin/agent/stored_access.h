@@ -71,9 +71,9 @@ class StoredAccess {
   }
   [[nodiscard]] const access::StoredUsers& users() const { return users_; }
 
-  // Returns the rules in force: the records first, and then the file.
-  [[nodiscard]] std::shared_ptr<const access::Policy> rules_before(
-      std::shared_ptr<const access::Policy> file) const;
+  // Returns the rules with these keys, also the removed ones.
+  [[nodiscard]] std::vector<access::StoredRule> rules(const PackedMap& keys) const;
+  [[nodiscard]] std::vector<access::StoredRule> rules() const { return rules(rule_records_); }
   // Returns null if there are no bans.
   [[nodiscard]] std::shared_ptr<const access::Bans> bans() const;
   // Returns the connectors that are defined or paused by a record, by name.

@@ -157,8 +157,36 @@ Outcome<void> read_target(const Route& route, std::string_view target, Json& all
   return read;
 }
 
+// Turns the object or array of a member into a JSON string. Parsing it would round its numbers, and
+// bound its members. A member that is no valid JSON stays, so that the whole body is refused.
+std::string with_member_as_text(std::string_view body, std::string_view name) {
+  std::string_view key;
+  std::size_t depth = 0;
+  std::size_t begin = 0;
+  for (std::size_t at = 0; at < body.size(); ++at) {
+    if (const std::size_t from = at + 1; body[at] == '"') {
+      for (++at; at < body.size() && body[at] != '"'; ++at) {
+        at += body[at] == '\\' ? 1U : 0U;
+      }
+      key = depth == 1 ? body.substr(from, at - from) : key;
+    } else if (body[at] == '{' || body[at] == '[') {
+      begin = ++depth == 2 ? at : begin;
+    } else if ((body[at] == '}' || body[at] == ']') && --depth == 1 && key == name) {
+      const std::string_view value = body.substr(begin, from - begin);
+      return Json::accept(value)
+                 ? fmt::format("{}{}{}", body.substr(0, begin), text_of(value), body.substr(from))
+                 : std::string(body);
+    }
+  }
+  return std::string(body);
+}
+
 Outcome<void> read_body(const Route& route, std::string_view body, Json& all) {
-  std::optional<Json> object = parse_json(body.empty() ? "{}" : body);
+  const auto raw = std::ranges::find_if(route.parameters, &Parameter::takes_json);
+  body = body.empty() ? "{}" : body;
+  std::optional<Json> object = raw == route.parameters.end()
+                                   ? parse_json(body)
+                                   : parse_json(with_member_as_text(body, raw->name));
   if (!object || !object->is_object()) {
     return problem(kInvalid, "The body must be one JSON object.");
   }

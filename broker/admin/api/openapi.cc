@@ -47,6 +47,9 @@ Json parameter_schema(const Parameter& parameter) {
                              : parameter.type == kFlag   ? "boolean"
                              : parameter.type == kObject ? "object"
                                                          : "string");
+  if (parameter.takes_json) {
+    schema["type"] = Json::array({"string", "object", "array"});
+  }
   schema["description"] = parameter.help;
   if (parameter.type == kChoice) {
     schema["enum"] = split(parameter.choices, ' ');

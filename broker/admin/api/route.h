@@ -37,6 +37,7 @@ struct Parameter {
   std::uint64_t min = 0;
   std::uint64_t max = UINT32_MAX;  // This bounds a number, or the bytes of a text or object.
   std::optional<std::uint64_t> fallback = {};
+  bool takes_json = false;  // An object or an array stands for its own text, byte for byte.
 };
 
 struct Handler;

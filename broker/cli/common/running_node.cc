@@ -31,8 +31,9 @@ Result<std::string> read_token(const std::string& file) {
     return text;
   }
   const std::string token(without_blanks(std::string_view(*text).substr(0, text->find('\n'))));
-  if (!is_one_word(token) || token.find(':') != std::string::npos) {
-    return fail(Error{file + ": its first line must be a token that `godwit token` has printed"});
+  if (!is_one_word(token) || token.find_first_of(":\"'") != std::string::npos) {
+    return fail(Error{
+        file + ": its first line must be a token that `godwit token` has printed, without quotes"});
   }
   return token;
 }

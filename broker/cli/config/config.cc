@@ -16,7 +16,8 @@ int run_command(const ConfigCheckCommand& command) {
   }
   config::print_warnings(*loaded);
   config::print_warnings(config::files_folder_warnings(loaded->config));
-  Problems problems = config::check_connector_files(loaded->config, loaded->origins);
+  auto [problems, doubts] = config::check_connector_files(loaded->config, loaded->origins);
+  config::print_warnings(doubts);
   if (const Result<void> usable = config::check_data_folder(loaded->config); !usable) {
     problems.push_back(usable.error());
   }

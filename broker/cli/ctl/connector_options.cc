@@ -43,7 +43,7 @@ Result<std::string> read_connector_options(const std::string& file,
                                            const std::vector<std::string>& words) {
   admin::Json options = admin::Json::object();
   if (!file.empty()) {
-    const auto text = os::read_file(file, kOptionsFileBytesMax);
+    const auto text = os::read_text_file(file, kOptionsFileBytesMax);
     if (!text || !add_options_object(*text, options)) {
       return fail(text ? Error{file + ": must hold one JSON object"} : text.error());
     }

@@ -25,6 +25,8 @@ struct CtlCommand {
   bool draws_token = false;     // The node draws the password of `users set`.
   std::string users_file = {};  // See user_import.h.
   std::string secrets_file = {};
+  std::string hash = {};
+  std::uint32_t iterations = 4'096;
 };
 
 // Returns the exit code.

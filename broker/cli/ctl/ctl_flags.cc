@@ -9,6 +9,7 @@
 #include "broker/cli/common/flags.h"
 #include "broker/cli/ctl/cluster_change.h"
 #include "broker/cli/ctl/ctl.h"
+#include "broker/cli/ctl/user_list.h"
 
 namespace godwit::cli {
 namespace {
@@ -154,11 +155,21 @@ class CtlSubcommand final : public Subcommand {
                     "has both")
           ->excludes("--stdin", "--scram");
     } else if (command == "users import") {
-      leaf.add_option("FILE", command_.users_file, "Each line is NAME:HASH, or only a name")
+      leaf.add_option("FILE", command_.users_file,
+                      "Lines of NAME:HASH or of names, CSV with a heading, or JSON")
           ->required();
       leaf.add_option("--secrets", command_.secrets_file,
                       "Draw secrets for the names without a hash, and keep them in this file")
           ->type_name("FILE");
+      leaf.add_option("--hash", command_.hash,
+                      "The form of bare digests, as in the files of EMQX; prefix and suffix are "
+                      "the place of the salt")
+          ->check(
+              CLI::IsMember(std::vector<std::string>(kDigestForms.begin(), kDigestForms.end())));
+      leaf.add_option("--iterations", command_.iterations, "The iterations of PBKDF2 [4096]")
+          ->type_name("N")
+          ->needs("--hash")
+          ->check(CLI::Range(1U, access::kPbkdf2IterationsMax));
     }
   }
 

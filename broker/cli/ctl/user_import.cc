@@ -8,6 +8,7 @@
 #include <deque>
 #include <filesystem>
 
+#include "base/encoding/plain_text.h"
 #include "base/os/user_file.h"
 #include "broker/access/crypto/drawn_hasher.h"
 #include "broker/access/passwords/password_limits.h"
@@ -88,6 +89,13 @@ class UserImport {
     return {};
   }
 
+  [[nodiscard]] std::optional<DigestForm> digest_form() const {
+    const auto* name = std::ranges::find(kDigestForms, command_.hash);
+    const auto form = static_cast<access::ImportedHash::Form>(name - kDigestForms.begin());
+    return name == kDigestForms.end() ? std::nullopt
+                                      : std::optional(DigestForm{form, command_.iterations});
+  }
+
   Result<void> read_users() {
     auto text = os::read_text_file(command_.users_file, kUserListBytesMax);
     if (!text) {
@@ -95,11 +103,15 @@ class UserImport {
     }
     const bool draws = !command_.secrets_file.empty();
     auto users = read_user_list(texts_.emplace_back(*std::move(text)), command_.users_file,
-                                draws ? ListOf::kHashesOrNames : ListOf::kHashes);
-    if (!users || users->empty()) {
+                                draws ? ListOf::kHashesOrNames : ListOf::kHashes, digest_form());
+    if (!users || users->users.empty()) {
       return fail(users ? Error{command_.users_file + ": has no users"} : users.error());
     }
-    users_ = *std::move(users);
+    users_ = std::move(users->users);
+    cells_ = std::move(users->texts);
+    for (const std::string& note : users->notes) {
+      fmt::print(stderr, "godwit: {}: {}\n", printable(command_.users_file), note);
+    }
     return draws ? draw_secrets() : Result<void>();
   }
 
@@ -128,8 +140,8 @@ class UserImport {
       if (!user.value.empty()) {
         continue;
       }
-      const auto found = std::ranges::lower_bound(*known, user.name, {}, &ListedUser::name);
-      if (found != known->end() && found->name == user.name) {
+      const auto found = std::ranges::lower_bound(known->users, user.name, {}, &ListedUser::name);
+      if (found != known->users.end() && found->name == user.name) {
         user.value = texts_.emplace_back(crypto::DrawnHasher().hash(found->value).value());
       } else {
         const access::DrawnSecret secret = crypto::draw_secret();
@@ -204,7 +216,9 @@ class UserImport {
   const RunningNode& node_;
   const CtlCommand& command_;
   Console& console_;
-  std::deque<std::string> texts_;  // `users_` has views into these.
+  // `users_` has views into these two.
+  std::deque<std::string> texts_;
+  std::deque<std::string> cells_;
   std::vector<ListedUser> users_;
   std::string old_secrets_;
   std::string new_secrets_;

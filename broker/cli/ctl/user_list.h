@@ -9,11 +9,15 @@
 #include <string_view>
 #include <vector>
 
+#include <array>
+#include <deque>
+#include <optional>
 #include "base/result.h"
+#include "broker/access/passwords/imported_hash.h"
 
 namespace godwit::cli {
 
-// The texts are views into the file.
+// The texts are views into the file, or into UserList::texts.
 struct ListedUser {
   std::string_view name;
   std::string_view value;  // This is the hash or the secret. It is empty if one is to be drawn.
@@ -37,9 +41,24 @@ class LineFaults {
   std::size_t count_ = 0;
 };
 
-// Returns the users in the order of their names. An error never repeats the text of a line, which
-// may be a password.
-[[nodiscard]] Result<std::vector<ListedUser>> read_user_list(std::string_view text,
-                                                             std::string_view file, ListOf kind);
+struct UserList {
+  std::vector<ListedUser> users;  // They are in the order of their names.
+  std::deque<std::string> texts;
+  std::vector<std::string> notes;  // These say what was left out.
+};
+
+// These are the values of --hash, in the order of access::ImportedHash::Form.
+inline constexpr std::array<std::string_view, 4> kDigestForms{"sha256-prefix", "sha256-suffix",
+                                                              "pbkdf2-sha256", "pbkdf2-sha512"};
+
+// A table with bare digests does not say how they were made.
+struct DigestForm {
+  access::ImportedHash::Form form;
+  std::uint32_t iterations;
+};
+
+// An error never repeats the text of a line, which may be a password.
+[[nodiscard]] Result<UserList> read_user_list(std::string_view text, std::string_view file,
+                                              ListOf kind, std::optional<DigestForm> digests = {});
 
 }  // namespace godwit::cli

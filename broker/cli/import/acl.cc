@@ -261,13 +261,6 @@ class AclTranslator {
                  "Mosquitto refuses all patterns to a client id or user name with + or #. In "
                  "Godwit such a name only fails to fit %c or %u");
     }
-    for (const AclEntry& entry : patterns_) {
-      if (!entry.allows && has_placeholder(entry.topic)) {
-        notes_.add(NoteKind::kAllowsMore, entry.place,
-                   "this denial misses a client id, or the name of a new user, that has /, + or # "
-                   "or begins with $");
-      }
-    }
   }
 
   const AclContext& context_;

@@ -79,7 +79,7 @@ std::string unused_connector_name(std::string_view wanted, const Connectors& oth
   std::ranges::replace_if(
       stem,
       [](char one) {
-        return !connector::is_valid_name({&one, 1});
+        return !outbound::is_valid_name({&one, 1});
       },
       '-');
   std::string name = stem;

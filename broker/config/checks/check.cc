@@ -219,7 +219,7 @@ class ConfigChecker {
   void check_connectors() {
     const std::span<const connector::Definition> all = config_.connectors;
     for (std::size_t at = 0; at < all.size(); ++at) {
-      for (const connector::Flaw& flaw : connector::flaws_of(all[at], all.first(at))) {
+      for (const outbound::Flaw& flaw : connector::flaws_of(all[at], all.first(at))) {
         report(fmt::format("connector.{}", flaw.option), at, flaw.text);
       }
     }

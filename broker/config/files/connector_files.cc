@@ -2,30 +2,30 @@
 
 #include <filesystem>
 
-#include "base/os/user_file.h"
-#include "broker/config/options/table.h"
+#include "broker/connector/checks.h"
+#include "broker/outbound/reader/files.h"
 
 namespace godwit::config {
 
-Problems check_connector_files(const Config& config, const Origins& origins) {
-  constexpr std::size_t kConnectorFileBytesMax = std::size_t{4} << 20U;
-  Problems problems;
+ConnectorFindings check_connector_files(const Config& config, const Origins& origins) {
+  ConnectorFindings found;
   // An edge node runs no connector, and needs none of their secrets.
   for (std::size_t at = 0; at < config.connectors.size() && !config.cluster.is_edge(); ++at) {
-    for (const Option& option : options()) {
-      if (!option.name.starts_with("connector.") || !is_path(option.type)) {
-        continue;
-      }
-      const auto path = std::get<std::string>(option.field.read(config, at));
-      if (path.empty()) {
-        continue;
-      }
-      if (const auto text = os::read_text_file(path, kConnectorFileBytesMax); !text) {
-        problems.push_back(Error{origins.place(option.name, at) + ": " + text.error().text});
-      }
+    const connector::Definition& definition = config.connectors[at];
+    const auto credentials = reader::read_credentials(connector::files_of(definition));
+    reader::Flaws flaws = credentials ? reader::Flaws() : credentials.error();
+    if (const auto obstacle = connector::obstacle_of(definition)) {
+      flaws.push_back(*obstacle);
+    }
+    for (const outbound::Flaw& flaw : flaws) {
+      found.problems.push_back(
+          {origins.place("connector." + std::string(flaw.option), at) + ": " + flaw.text});
+    }
+    for (const outbound::Flaw& doubt : credentials ? credentials->doubts : reader::Flaws()) {
+      found.doubts.push_back("connector " + definition.name + ": " + doubt.sentence());
     }
   }
-  return problems;
+  return found;
 }
 
 std::vector<std::string> files_folder_warnings(const Config& config) {

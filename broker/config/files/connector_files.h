@@ -1,4 +1,4 @@
-// Tries the files that connectors name. A connector reads them at each attempt, so a missing one
+// Tries the files that connectors name. A connector reads them at each attempt, so a bad one
 // fails `godwit config check` but does not stop the start.
 #pragma once
 
@@ -11,7 +11,11 @@
 
 namespace godwit::config {
 
-[[nodiscard]] Problems check_connector_files(const Config& config, const Origins& origins);
+struct ConnectorFindings {
+  Problems problems;
+  std::vector<std::string> doubts;
+};
+[[nodiscard]] ConnectorFindings check_connector_files(const Config& config, const Origins& origins);
 
 // A missing `connectors.files_folder` is only a warning, because no connector may need it yet.
 [[nodiscard]] std::vector<std::string> files_folder_warnings(const Config& config);

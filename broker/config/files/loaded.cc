@@ -3,21 +3,18 @@
 #include <utility>
 
 #include "broker/config/cluster_plan.h"
-#include "broker/net/layers/tls/pem_file.h"
+#include "broker/outbound/reader/files.h"
 #include "storage/rocksdb/node_directory.h"
 
 namespace godwit::config {
 namespace {
 
 Result<std::string> load_tracing_ca(const std::string& file) {
-  if (file.empty()) {
-    return std::string();
+  const auto tls = reader::read_tls({.authorities = file});
+  if (!tls) {
+    return fail(Error{tls.error().front().text + "; so tracing.ca_file has no certificate to use"});
   }
-  auto pem = net::read_pem(file);
-  if (pem && pem->pem.find("-----BEGIN CERTIFICATE-----") == std::string::npos) {
-    return fail(Error{file + ": tracing.ca_file has no certificate"});
-  }
-  return pem ? Result<std::string>(std::move(pem->pem)) : fail(std::move(pem.error()));
+  return tls->authorities;
 }
 
 }  // namespace

@@ -1,14 +1,12 @@
 #include "broker/config/files/tls_load.h"
 
-#include <fmt/format.h>
-#include <sys/stat.h>
-
 #include <algorithm>
 #include <cstdint>
 #include <ctime>
 #include <map>
 #include <utility>
 
+#include "base/os/user_file.h"
 #include "broker/config/listener_kind.h"
 #include "broker/net/layers/tls/pem_file.h"
 #include "broker/net/layers/tls/psk_file.h"
@@ -20,8 +18,8 @@ namespace {
 // Reads files, and remembers what went wrong with them.
 class PemReader {
  public:
-  PemReader(Problems& problems, std::vector<std::string>& warnings)
-      : problems_(problems), warnings_(warnings) {}
+  PemReader(Problems& problems, Certificates& into)
+      : problems_(problems), warnings_(into.warnings), doubts_(into.doubts) {}
 
   net::TlsText read(const std::string& file) {
     auto text = net::read_pem(file);
@@ -48,7 +46,7 @@ class PemReader {
   std::shared_ptr<const net::PreSharedKeys> read_keys(const std::string& file) {
     std::shared_ptr<const net::PreSharedKeys>& shared = keys_[file];
     if (shared == nullptr) {
-      auto keys = net::read_psk_file(file);
+      auto keys = net::read_psk_file(file, doubts_);
       if (!keys) {
         add_problems(keys.error(), problems_);
       }
@@ -62,6 +60,7 @@ class PemReader {
   std::map<std::string, std::shared_ptr<const net::PreSharedKeys>> keys_;
   Problems& problems_;
   std::vector<std::string>& warnings_;
+  std::vector<std::string>& doubts_;
 };
 
 net::TlsServerSettings read_settings(const ListenerKind& kind, const TlsListenerConfig& tls,
@@ -98,15 +97,6 @@ void for_each_listener(const Config& config, Visit visit) {
       visit(kind, listener);
     }
   }
-}
-
-std::string look_of(const std::string& file) {
-  struct stat look {};
-  if (file.empty() || stat(file.c_str(), &look) != 0) {
-    return "-";
-  }
-  return fmt::format("{}.{}.{}.{}.{}", look.st_dev, look.st_ino, look.st_size, look.st_mtim.tv_sec,
-                     look.st_mtim.tv_nsec);
 }
 
 // Returns null if there are problems. Files that could not be read are not validated.
@@ -189,7 +179,7 @@ Result<Certificates, Problems> load_certificates(const Config& config,
                                                  const net::TlsTicketKey& ticket_key) {
   Problems problems;
   Certificates certificates;
-  PemReader reader(problems, certificates.warnings);
+  PemReader reader(problems, certificates);
   certificates.listeners = load_listeners(config, ticket_key, reader, problems);
   certificates.http = load_http(config, ticket_key, reader, problems);
   certificates.cluster = load_cluster_certificate(config.cluster, reader, problems);
@@ -210,7 +200,7 @@ Result<Certificates, Problems> load_certificates(const Config& config,
 
 std::string tls_files_stamp(const Config& config) {
   std::string stamp;
-  const auto add = [&](const std::string& file) { stamp += look_of(file) + ' '; };
+  const auto add = [&](const std::string& file) { stamp += os::stamp_of(file); };
   for (const TlsCertificateConfig& certificate : config.tls.certificates) {
     add(certificate.certificate_file);
     add(certificate.key_file);

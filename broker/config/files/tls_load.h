@@ -28,6 +28,7 @@ struct Certificates {
   ClusterCertificate cluster;
   std::shared_ptr<const net::TlsContext> http;  // It is null if http.bind has no TLS.
   std::vector<std::string> warnings;            // Warnings about expired or not yet valid contents.
+  std::vector<std::string> doubts = {};         // Warnings about lines of pre-shared keys.
 };
 
 // Reads and validates all TLS files. The error lists all problems of all files.

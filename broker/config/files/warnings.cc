@@ -1,5 +1,4 @@
 #include "broker/config/files/warnings.h"
-#include "base/os/user_file.h"
 
 #include <fmt/format.h>
 
@@ -13,7 +12,9 @@
 #include "broker/config/files/hash_renewal.h"
 #include "broker/config/files/listener_warnings.h"
 #include "broker/config/sources/sizing.h"
+#include "broker/connector/checks.h"
 #include "broker/login/checks.h"
+#include "broker/outbound/reader/files.h"
 
 namespace godwit::config {
 namespace {
@@ -38,11 +39,29 @@ std::vector<std::string> authenticator_warnings(const Config& config) {
                       "everything, whatever its roles",
                       one.name));
     }
-    for (const std::string& file : {one.secret_file, one.token_file, one.password_file}) {
-      if (!file.empty() && os::readable_by_others(file)) {
-        warnings.push_back(
-            fmt::format("authenticator {}: others can read {}; chmod 600", one.name, file));
-      }
+    for (const std::string& text : reader::exposures_of(login::files_of(one))) {
+      warnings.push_back(fmt::format("authenticator {}: {}", one.name, text));
+    }
+  }
+  return warnings;
+}
+
+std::vector<std::string> exposed_connector_files(const Config& config) {
+  std::vector<std::string> warnings;
+  for (const connector::Definition& one : config.connectors) {
+    for (const std::string& text : reader::exposures_of(connector::files_of(one))) {
+      warnings.push_back(fmt::format("connector {}: {}", one.name, text));
+    }
+  }
+  return warnings;
+}
+
+std::vector<std::string> doubts_of(const chain::Authenticators& authenticators) {
+  std::vector<std::string> warnings;
+  for (const auto& one : authenticators) {
+    for (const outbound::Flaw& doubt : one->credentials().doubts) {
+      warnings.push_back(
+          fmt::format("authenticator {}: {}", one->definition().name, doubt.sentence()));
     }
   }
   return warnings;
@@ -51,27 +70,31 @@ std::vector<std::string> authenticator_warnings(const Config& config) {
 std::vector<std::string> rule_warnings(const Access& files) {
   std::vector<std::string> warnings;
   access::Lines lines(files.rules ? std::string_view(*files.rules) : std::string_view());
-  for (std::string_view line; lines.next(line);) {
-    if (line.find("%{") != std::string_view::npos && access::has_stray_placeholder(line)) {
-      warnings.push_back(
-          "line " + std::to_string(lines.number()) +
-          " of the rules file: %{NAME} stands only for a whole level, so it is plain text here");
+  for (std::string_view line; lines.next(line) && warnings.size() < kRuleWarningsMax;) {
+    if (const std::string_view doubt = access::doubt_about_rule(line); !doubt.empty()) {
+      warnings.push_back(fmt::format("line {} of the rules file: {}", lines.number(), doubt));
     }
   }
   return warnings;
+}
+
+void log_doubtful_files(const Log& log, const std::vector<std::string>& warnings) {
+  for (const std::string& warning : warnings) {
+    log.warn("file_doubtful", {{"detail", warning}});
+  }
 }
 
 }  // namespace
 
 std::vector<std::string> attribute_warnings(const access::Policy& policy,
                                             const AccessConfig& config) {
-  constexpr std::size_t kWarningsMax = 32;
   std::vector<std::string> warnings;
   for (const auto& named : policy.attributes()) {
     const auto supplies = [&](const login::Definition& one) {
       return login::may_supply(one, named.first);
     };
-    if (warnings.size() < kWarningsMax && std::ranges::none_of(config.authenticators, supplies)) {
+    if (warnings.size() < kRuleWarningsMax &&
+        std::ranges::none_of(config.authenticators, supplies)) {
       warnings.push_back(
           fmt::format("rule `{}`: no authenticator supplies the attribute {}, so that level "
                       "matches nothing in an allow, and everything in a deny",
@@ -109,6 +132,8 @@ void log_warnings(const Log& log, const Loaded& loaded) {
   for (const std::string& warning : authenticator_warnings(config)) {
     log.warn("authenticator_doubtful", {{"detail", warning}});
   }
+  log_doubtful_files(log, exposed_connector_files(config));
+  log_warnings(log, loaded.files.authenticators);
   log_warnings(log, loaded.files.access);
   log_warnings(log, loaded.files.certificates);
 }
@@ -133,7 +158,12 @@ void log_warnings(const Log& log, const Access& access) {
   }
 }
 
+void log_warnings(const Log& log, const chain::Authenticators& authenticators) {
+  log_doubtful_files(log, doubts_of(authenticators));
+}
+
 void log_warnings(const Log& log, const Certificates& certificates) {
+  log_doubtful_files(log, certificates.doubts);
   for (const std::string& warning : certificates.warnings) {
     log.warn("certificate_not_valid", {{"detail", warning}});
   }
@@ -142,15 +172,22 @@ void log_warnings(const Log& log, const Certificates& certificates) {
 void print_warnings(const Loaded& loaded) {
   print_warnings(loaded.ignored_variables);
   print_warnings(loaded.config);
+  if (loaded.files.access.password_file_is_readable_by_others) {
+    print_warnings(
+        std::vector{"others can read " + loaded.config.access.password_file + "; chmod 600"});
+  }
   print_warnings(loaded.files.access.users.warnings());
   print_warnings(rule_warnings(loaded.files.access));
   print_warnings(attribute_warnings(*loaded.files.access.policy, loaded.config.access));
   print_warnings(loaded.files.certificates.warnings);
+  print_warnings(loaded.files.certificates.doubts);
+  print_warnings(doubts_of(loaded.files.authenticators));
 }
 
 void print_warnings(const Config& config) {
   print_warnings(listener_warnings(config));
   print_warnings(connector_warnings(config));
+  print_warnings(exposed_connector_files(config));
   print_warnings(authenticator_warnings(config));
   if (const auto warning = memory_warning(config)) {
     print_warnings(std::vector{*warning});

@@ -9,9 +9,12 @@
 
 namespace godwit::config {
 
+inline constexpr std::size_t kRuleWarningsMax = 32;
+
 // The start logs all warnings; a reload logs the warnings of the files that it has read.
 void log_warnings(const Log& log, const Loaded& loaded);
 void log_warnings(const Log& log, const Access& access);
+void log_warnings(const Log& log, const chain::Authenticators& authenticators);
 void log_warnings(const Log& log, const Certificates& certificates);
 
 // Prints the warnings on standard error, for commands that have no log.

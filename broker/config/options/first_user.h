@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "broker/access/passwords/password_file.h"
+#include "broker/mqtt/text/user_name.h"
 
 namespace godwit::config {
 
@@ -13,7 +14,7 @@ struct FirstUser {
   std::string_view password;  // It may contain colons.
 
   [[nodiscard]] static FirstUser of(std::string_view text) {
-    const std::size_t colon = text.find(':');
+    const std::size_t colon = mqtt::colon_before_password(text);
     return {text.substr(0, colon), colon == std::string_view::npos ? "" : text.substr(colon + 1)};
   }
 

@@ -2,15 +2,16 @@
 
 #include <array>
 
+#include "broker/access/passwords/imported_hash.h"
 #include "broker/config/options/field.h"
 #include "broker/config/options/rows.h"
-#include "broker/connector/checks.h"
+#include "broker/outbound/checks.h"
 
 namespace godwit::config {
 namespace {
 
 std::string_view refuse_listener_name(std::string_view name) {
-  return name.empty() || connector::is_valid_name(name)
+  return name.empty() || outbound::is_valid_name(name)
              ? ""
              : "must have at most 48 of the characters a-z A-Z 0-9 _ -";
 }
@@ -120,6 +121,23 @@ constexpr std::array kAuthenticatorRows = all_reloadable(std::array{
            .type = OptionType::kText,
            .help = "JWT: the value that `aud` must have or list.",
            .field = OPTION_FIELD(config.access.authenticators.at(instance).audience)},
+    Option{.name = "authenticator.audiences",
+           .type = OptionType::kTexts,
+           .help = "JWT: several such values, of which one will do.",
+           .field = OPTION_FIELD(config.access.authenticators.at(instance).audiences)},
+    Option{.name = "authenticator.audience_claim",
+           .type = OptionType::kText,
+           .help = "JWT: the claim with the audience. Cognito's access tokens have `client_id`.",
+           .field = OPTION_FIELD(config.access.authenticators.at(instance).audience_claim)},
+    Option{.name = "authenticator.token_type",
+           .type = OptionType::kText,
+           .help = "JWT: the value that the header `typ` must have, such as `at+jwt`. Empty: any.",
+           .field = OPTION_FIELD(config.access.authenticators.at(instance).token_type)},
+    Option{.name = "authenticator.required_claims",
+           .type = OptionType::kTexts,
+           .help = "JWT: the claims that a token must have, each as CLAIM or CLAIM=VALUE. They "
+                   "keep ID tokens out.",
+           .field = OPTION_FIELD(config.access.authenticators.at(instance).required_claims)},
     Option{.name = "authenticator.user_claim",
            .type = OptionType::kText,
            .help = "JWT: the claim with the user name. A claim is named by its whole name, or by a "
@@ -173,6 +191,10 @@ constexpr std::array kAuthenticatorRows = all_reloadable(std::array{
            .help = "HTTP: the fields of a request, each as FIELD=${PLACEHOLDER} or FIELD=TEXT. "
                    "Empty: clientid, username and password.",
            .field = OPTION_FIELD(config.access.authenticators.at(instance).body)},
+    Option{.name = "authenticator.accept_bare_200",
+           .type = OptionType::kBoolean,
+           .help = "HTTP: takes the status 200 without a `result` for an allow, as EMQX 4 does.",
+           .field = OPTION_FIELD(config.access.authenticators.at(instance).accept_bare_200)},
     Option{.name = "authenticator.token_file",
            .type = OptionType::kPath,
            .help = "HTTP: holds a bearer token for the service.",
@@ -199,7 +221,7 @@ constexpr std::array kAuthenticatorRows = all_reloadable(std::array{
     Option{.name = "authenticator.iterations",
            .type = OptionType::kInteger,
            .min = 1,
-           .max = 1'000'000,
+           .max = access::kPbkdf2IterationsMax,
            .help = "PostgreSQL: the iterations of PBKDF2.",
            .field = OPTION_FIELD(config.access.authenticators.at(instance).iterations)},
 });

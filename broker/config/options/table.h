@@ -12,6 +12,7 @@
 #include <variant>
 #include <vector>
 
+#include "broker/admin/api/masked_options.h"
 #include "broker/config/config.h"
 
 namespace godwit::config {
@@ -68,7 +69,7 @@ struct Option {
   // A URL, the body of a request or a query may hold a secret, so logs and messages do not quote
   // it.
   [[nodiscard]] bool may_hold_token() const {
-    return name.ends_with("url") || name.ends_with(".body") || name.ends_with(".query");
+    return admin::may_hold_key(name.substr(name.rfind('.') + 1));
   }
   [[nodiscard]] std::size_t text_bytes_max() const {
     return max > 0 ? static_cast<std::size_t>(max) : kTextBytesMax;

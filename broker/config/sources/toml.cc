@@ -80,7 +80,9 @@ class TomlReader {
     for (const auto& [key, node] : table) {
       const std::string name = path + std::string(key.str());
       if (find_option(name) != nullptr) {
-        read_option(node, name, instance);
+        // A list for `audience` means `audiences`.
+        read_option(node, node.is_array() && find_option(name + 's') != nullptr ? name + 's' : name,
+                    instance);
       } else if (const Section* section = find_section(name); section != nullptr) {
         read_section(node, *section);
       } else if (node.is_table() && is_above_a_section(name)) {

@@ -1,7 +1,7 @@
 add_room(runner
   SOURCES carrier.cc kinds.cc link.cc runner.cc start_mark.cc trial.cc
   HEADERS board.h carrier.h kinds.h link.h runner.h start_mark.h surroundings.h trial.h
-  MAY_USE base os mqtt crypto client net connector
+  MAY_USE base os mqtt crypto client net outbound reader connector
   PACKAGES fmt::fmt)
 
 # A kind whose option is off has no room.

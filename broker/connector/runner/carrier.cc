@@ -25,21 +25,24 @@ void Carrier::run() {
   connector::Pauses pauses(std::chrono::seconds(needs_.task.definition.pause_seconds_max));
   const connector::Tally& tally = needs_.board.tally();
   const auto carried = [&] { return tally.delivered.read() + tally.received.read(); };
+  bool takes_other_password = false;
   while (!needs_.link.is_over()) {
     const std::int64_t before = carried();
-    const auto ended = attempt(needs_.task.definition, *this);
+    const auto ended = attempt(needs_.task.definition, *this, takes_other_password);
     session_.attempt_has_ended();
     const bool was_long_up = std::exchange(ready_since_, kNever) < now() - kLongUp;
     if (ended || needs_.link.is_over()) {
       return;
     }
+    takes_other_password =
+        takes_other_password != (ended.error().is_lasting && carried() == before);
     pause(ended.error(), pauses.after({.is_lasting = ended.error().is_lasting,
                                        .has_worked = was_long_up || carried() > before},
                                       crypto::KernelRandom().next_u64()));
   }
 }
 
-void Carrier::pause(const connector::Fault& fault, Duration time) {
+void Carrier::pause(const outbound::Fault& fault, Duration time) {
   const std::string error = connector::presentable(fault.text);
   needs_.board.tally().failures.increment();
   needs_.board.note(error);
@@ -107,10 +110,6 @@ void Carrier::warn(std::string_view text) {
   const std::string error = connector::presentable(text);
   needs_.board.note(error);
   needs_.log.client_event(LogLevel::kWarn, "connector_warning", {{"error", error}});
-}
-
-Result<std::string, connector::Fault> Carrier::secret(const std::string& path) {
-  return read_secret(path);
 }
 
 void Carrier::reject(const connector::Outgoing& message, std::string_view why) {

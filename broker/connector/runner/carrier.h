@@ -29,7 +29,6 @@ class Carrier final : private connector::Port {
   void ready() override;
   void warn(std::string_view text) override;
   [[nodiscard]] bool is_trial() const override { return false; }
-  Result<std::string, connector::Fault> secret(const std::string& path) override;
   [[nodiscard]] std::string_view cluster_name() const override { return needs_.node.cluster_name; }
   [[nodiscard]] std::string_view life() const override { return session_.life(); }
   const connector::Outgoing* next() override { return session_.next(); }
@@ -42,7 +41,7 @@ class Carrier final : private connector::Port {
   [[nodiscard]] std::uint64_t published() const override { return session_.accepted(); }
 
   // Shows the fault, and serves only the broker's side for a time.
-  void pause(const connector::Fault& fault, Duration time);
+  void pause(const outbound::Fault& fault, Duration time);
   void look_after_session();
   [[nodiscard]] Instant next_due() const;
 

@@ -1,6 +1,7 @@
 #include "broker/connector/runner/kinds.h"
 
-#include "base/os/file.h"
+#include "broker/connector/checks.h"
+#include "broker/outbound/reader/files.h"
 #ifdef GODWIT_HAS_BRIDGE
 #include "broker/connector/kinds/mqtt/attempt.h"
 #endif
@@ -19,46 +20,45 @@
 
 namespace godwit::runner {
 
-Result<void, connector::Fault> attempt(const connector::Definition& definition,
-                                       connector::Port& port) {
+Result<void, outbound::Fault> attempt(const connector::Definition& definition,
+                                      connector::Port& port, bool takes_other_password) {
+  if (const auto obstacle = connector::obstacle_of(definition)) {
+    return fail(outbound::Fault{obstacle->sentence(), true});
+  }
+  auto credentials = reader::read_credentials(connector::files_of(definition));
+  if (!credentials) {
+    return fail(outbound::Fault{credentials.error().front().sentence(), true});
+  }
+  for (const outbound::Flaw& doubt : credentials->doubts) {
+    port.warn(doubt.sentence());
+  }
+  if (takes_other_password) {
+    credentials->password = credentials->other_password;
+  }
   switch (definition.kind) {
 #ifdef GODWIT_HAS_BRIDGE
     case connector::Kind::kMqtt:
-      return bridge::attempt(definition, port);
+      return bridge::attempt(definition, *credentials, port);
 #endif
 #ifdef GODWIT_HAS_WEBHOOK
     case connector::Kind::kWebhook:
-      return webhook::attempt(definition, port);
+      return webhook::attempt(definition, *credentials, port);
 #endif
 #ifdef GODWIT_HAS_POSTGRESQL
     case connector::Kind::kPostgresql:
-      return postgresql::attempt(definition, port);
+      return postgresql::attempt(definition, *credentials, port);
 #endif
 #ifdef GODWIT_HAS_KAFKA
     case connector::Kind::kKafka:
-      return kafka::attempt(definition, port);
+      return kafka::attempt(definition, *credentials, port);
 #endif
 #ifdef GODWIT_HAS_RABBITMQ
     case connector::Kind::kRabbitmq:
-      return rabbitmq::attempt(definition, port);
+      return rabbitmq::attempt(definition, *credentials, port);
 #endif
     default:
-      return fail(connector::Fault{"this build lacks that kind of connector", true});
+      return fail(outbound::Fault{"this build lacks that kind of connector", true});
   }
-}
-
-Result<std::string, connector::Fault> read_secret(const std::string& path) {
-  constexpr std::size_t kBytesMax = std::size_t{1} << 20U;
-  constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
-  const auto file = os::read_file(path, kBytesMax);
-  if (!file) {
-    return fail(connector::Fault{file.error().text, true});
-  }
-  std::string_view text = *file;
-  text.remove_prefix(text.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0);
-  text.remove_suffix(text.ends_with('\n') ? 1 : 0);
-  text.remove_suffix(text.ends_with('\r') ? 1 : 0);
-  return std::string(text);
 }
 
 }  // namespace godwit::runner

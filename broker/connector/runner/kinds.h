@@ -7,10 +7,9 @@
 
 namespace godwit::runner {
 
-// Makes one attempt with the kind of the definition.
-[[nodiscard]] Result<void, connector::Fault> attempt(const connector::Definition& definition,
-                                                     connector::Port& port);
-// See Port::secret.
-[[nodiscard]] Result<std::string, connector::Fault> read_secret(const std::string& path);
+// Reads the files of the definition, and makes one attempt with its kind.
+[[nodiscard]] Result<void, outbound::Fault> attempt(const connector::Definition& definition,
+                                                    connector::Port& port,
+                                                    bool takes_other_password);
 
 }  // namespace godwit::runner

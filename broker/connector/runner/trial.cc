@@ -2,9 +2,11 @@
 
 #include <algorithm>
 
+#include "broker/connector/checks.h"
 #include "broker/connector/runner/kinds.h"
 #include "broker/connector/session/letter.h"
 #include "broker/net/sockets/poll_timeout.h"
+#include "broker/outbound/reader/files.h"
 
 namespace godwit::runner {
 namespace {
@@ -31,9 +33,6 @@ class TrialPort final : public connector::Port {
   }
   void warn(std::string_view text) override { warning_ = text; }
   [[nodiscard]] bool is_trial() const override { return true; }
-  Result<std::string, connector::Fault> secret(const std::string& path) override {
-    return read_secret(path);
-  }
   [[nodiscard]] std::string_view cluster_name() const override { return node_.cluster_name; }
   [[nodiscard]] std::string_view life() const override { return "0000000000000000"; }
   const connector::Outgoing* next() override { return nullptr; }
@@ -48,18 +47,25 @@ class TrialPort final : public connector::Port {
   const Surroundings& node_;
   Instant deadline_;
   bool is_ready_ = false;
-  std::string warning_ = "the target has not answered within 10 s";
+  std::string warning_;
 };
 
 }  // namespace
 
 Result<void> try_target(const connector::Definition& definition, const Surroundings& node) {
   TrialPort port(node);
-  const auto ended = attempt(definition, port);
+  const auto ended = attempt(definition, port, false);
   if (ended && port.is_ready()) {
     return {};
   }
-  return fail(Error{connector::presentable(ended ? port.warning() : ended.error().text)});
+  const auto files = reader::read_credentials(connector::files_of(definition));
+  if (!ended && ended.error().is_lasting && files && files->other_password != files->password &&
+      attempt(definition, port, true) && port.is_ready()) {
+    return {};
+  }
+  const std::string fault = ended ? "the target has not answered within 10 s" : ended.error().text;
+  return fail(Error{
+      connector::presentable(port.warning().empty() ? fault : fault + "; " + port.warning())});
 }
 
 }  // namespace godwit::runner

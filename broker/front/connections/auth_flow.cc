@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "broker/front/connections/ownership/proven_names.h"
 #include "broker/front/state/connect_packet.h"
 
 namespace godwit::front {
@@ -203,7 +204,7 @@ bool AuthFlow::send(Connection& connection, ReasonCode reason, std::string_view 
 
 void AuthFlow::ask(Connection& connection, access::ExchangeStep step) {
   step.client_id = client_id_of(connection);
-  step.origin = {connection.address, connection.listener};
+  step.origin = origin_of(connection);
   needs_.wire.effect(Authenticate{connection.id, std::move(step)});
 }
 

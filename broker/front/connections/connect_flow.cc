@@ -91,13 +91,7 @@ void ConnectFlow::connect(Connection& connection, const mqtt::Frame& frame, Inst
     pending->client_id_assigned = true;
   }
   Authenticate effect{connection.id, take_question(*packet, *pending)};
-  std::visit(
-      [&](auto& one) {
-        one.origin.address = connection.address;
-        one.origin.listener = connection.listener;
-        one.origin.is_local = connection.is_local;
-      },
-      effect.question);
+  std::visit([&](auto& one) { one.origin = origin_of(connection); }, effect.question);
   auto* credentials = std::get_if<access::Credentials>(&effect.question);
   if (credentials != nullptr && connection.proof != nullptr) {
     add_proven_name(*credentials, connection, needs_.settings);
@@ -202,7 +196,9 @@ void ConnectFlow::authenticated(Connection& connection, access::AuthenticationRe
   }
   if (pending->will &&
       !needs_.policy.authorize({pending->principal, pending->key.client_id},
-                               access::Action::kPublish, pending->will->message->topic())) {
+                               access::Request::to_publish(pending->will->message->qos(),
+                                                           pending->will->message->retain()),
+                               pending->will->message->topic())) {
     needs_.probe.denied(DeniedAction::kWill);
     needs_.lifecycle.refuse(connection, pending->key.client_id.view(), ReasonCode::kNotAuthorized);
     return;

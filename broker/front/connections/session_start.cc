@@ -17,7 +17,8 @@ namespace {
 std::unique_ptr<LoginState> login_state_of(const PendingConnect& connect) {
   const access::LoginEnd& end = connect.login_end;
   const bool has_method = !connect.authentication_method.empty();
-  if (!has_method && end.disconnect_at == kNever && end.milliseconds_since_1970 == 0) {
+  if (!has_method && end.disconnect_at == kNever && end.reuse_until == kNever &&
+      end.milliseconds_since_1970 == 0) {
     return nullptr;
   }
   auto login = std::make_unique<LoginState>(LoginState{end});
@@ -48,9 +49,14 @@ void SessionStart::take_subscriptions(SessionSlot& slot,
   if (planted(Mutant::kSubscriptionsNotTaken)) {
     return;
   }
+  access::FilterBudget budget;
   for (const records::Subscribe::One& one : all) {
     const auto filter = mqtt::TopicFilter::from_checked(one.filter);
-    const auto allowed = needs_.policy.authorize_filter(slot.session.subject(), filter);
+    // A group may skip a member whose filter is not judged to the end, so that gets a budget of its
+    // own.
+    access::FilterBudget own;
+    const auto allowed = needs_.policy.authorize_filter(slot.session.subject(), filter,
+                                                        filter.is_shared() ? own : budget);
     needs_.subscriptions.add(slot,
                              {.filter = filter,
                               .options = {.qos = one.options.qos,

@@ -244,11 +244,13 @@ void Subscriptions::authorize_again(SessionSlot& slot) {
     authorize_shared(slot, mqtt::TopicFilter::from_checked(text), number);
   });
   std::string pattern;
+  access::FilterBudget budget;
   for (const FilterId number : session.subscriptions.filters()) {
     index_->pattern(number, pattern);
     const auto filter = mqtt::TopicFilter::from_checked(pattern);
     routing::SubscriptionBits bits = *index_->bits(number, slot.subscriber);
-    bits.all_topics_allowed = bit_of(policy_->authorize_filter(session.subject(), filter)) & 1U;
+    bits.all_topics_allowed =
+        bit_of(policy_->authorize_filter(session.subject(), filter, budget)) & 1U;
     index_->set_bits(number, slot.subscriber, bits);
   }
   note_allowed(slot);

@@ -27,7 +27,7 @@ bool has_no_room(const records::MessageRecord& will, const FrontSettings& settin
 }  // namespace
 
 // E-021: a will is authorized again, because users, bans and rules may have changed since CONNECT.
-bool Wills::is_allowed(const Author& author, mqtt::TopicName topic, Instant now) {
+bool Wills::is_allowed(const Author& author, const mqtt::Publish& will, Instant now) {
   const std::string_view user = author.subject.principal.user_name.view();
   const access::Logins* logins = needs_.settings.logins;
   const access::Bans* bans = needs_.settings.bans.get();
@@ -37,7 +37,9 @@ bool Wills::is_allowed(const Author& author, mqtt::TopicName topic, Instant now)
   const bool is_out = (logins != nullptr && logins->is_removed(owner)) ||
                       (bans != nullptr && bans->find({author.subject.client_id, user, {}}, now));
   const bool allowed =
-      !is_out && needs_.policy.authorize(author.subject, access::Action::kPublish, topic);
+      !is_out &&
+      needs_.policy.authorize(author.subject, access::Request::to_publish(will.qos, will.retain),
+                              will.topic);
   if (!allowed) {
     needs_.probe.denied(DeniedAction::kWill);
   }
@@ -57,7 +59,7 @@ void Wills::match(const records::WillToMatch& will, Instant now) {
   } else if (has_no_room(record, needs_.settings)) {
     needs_.probe.message_dropped(DropReason::kQueueFull);
   } else if (!are_all_out_ &&
-             is_allowed({{principal, will.client_id}, will.by_password}, publish.topic, now)) {
+             is_allowed({{principal, will.client_id}, will.by_password}, publish, now)) {
     needs_.probe.will_published();
     needs_.probe.show(will.client_id, publish);
     fire.destinations = needs_.fanout.destinations(publish, source_of(record, now));
@@ -94,7 +96,7 @@ void Wills::publish_at_stop(std::span<const records::WillToMatch> waiting, Insta
 }
 
 void Wills::publish_at_stop(const Author& author, mqtt::Publish publish, PublishSource source) {
-  if (!is_allowed(author, publish.topic, source.received)) {
+  if (!is_allowed(author, publish, source.received)) {
     return;
   }
   // E-023: queues in memory end with the process. At QoS 0 the will passes them, and so it reaches

@@ -35,7 +35,7 @@ class Wills {
     bool by_password;  // No certificate has proven the user name.
   };
 
-  [[nodiscard]] bool is_allowed(const Author& author, mqtt::TopicName topic, Instant now);
+  [[nodiscard]] bool is_allowed(const Author& author, const mqtt::Publish& will, Instant now);
   void publish_at_stop(const Author& author, mqtt::Publish publish, PublishSource source);
 
   Needs needs_;

@@ -15,6 +15,10 @@ using session::AckOutcome;
     return;
   }
   SessionSlot& slot = *connection.slot();
+  if (packet->reason_code == ReasonCode::kNotAuthorized && connection.is_local &&
+      take_back(slot, packet->packet_id, now)) [[unlikely]] {
+    return;
+  }
   if (slot.is_durable()) {
     needs_.durable.acknowledge(connection, *packet);
     return;
@@ -57,6 +61,25 @@ using session::AckOutcome;
     // The queue may have shrunk even if nothing was sent, because queued messages have expired.
     needs_.retained.room_has_grown(slot);
   }
+}
+
+bool AckFlow::take_back(SessionSlot& slot, mqtt::PacketId id, Instant now) {
+  if (slot.is_durable()) {
+    needs_.durable.take_back(*slot.connection, id);
+    return true;
+  }
+  session::SendWindow& window = slot.session.window;
+  const session::InFlight* entry = window.find(id);
+  if (entry == nullptr || !entry->can_return()) {
+    return false;
+  }
+  const session::OutgoingMessage outgoing = entry->outgoing();
+  const std::size_t bytes_before = window.bytes();
+  window.puback(id);
+  needs_.probe.in_flight_changed(bytes_before, window.bytes());
+  needs_.ledger.returned(slot, outgoing, true);
+  needs_.delivery.pump(slot, now);
+  return true;
 }
 
 void AckFlow::release(Connection& connection, const mqtt::PublishAck& pubrel) {

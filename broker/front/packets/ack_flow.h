@@ -25,6 +25,9 @@ class AckFlow {
   void acknowledge(Connection& connection, const mqtt::Frame& frame, Instant now);
 
  private:
+  // With PUBACK 0x87, a gateway returns a group's message that it has read ahead and may no longer
+  // deliver. Returns false if the message has no group to go to.
+  [[gnu::cold, gnu::noinline]] bool take_back(SessionSlot& slot, mqtt::PacketId id, Instant now);
   void release(Connection& connection, const mqtt::PublishAck& pubrel);
 
   Needs needs_;

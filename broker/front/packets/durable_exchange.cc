@@ -77,6 +77,12 @@ bool DurableExchange::has_unanswered(const Connection& connection) {
   return connection.slot()->in_shard->unanswered.size() > 0;
 }
 
+void DurableExchange::take_back(Connection& connection, mqtt::PacketId id) {
+  SessionSlot& slot = *connection.slot();
+  free_share(slot, slot.session.shares.take_in_flight(id));
+  needs_.link.acknowledge(*slot.in_shard, {AckKind::kNotAllowed, id}, waiter_of(connection));
+}
+
 void DurableExchange::acknowledge(Connection& connection, const mqtt::PublishAck& packet) {
   SessionSlot& slot = *connection.slot();
   InShard& session = *slot.in_shard;

@@ -46,6 +46,8 @@ class DurableExchange {
   [[nodiscard]] static bool has_unanswered(const Connection& connection);
   // Forwards a PUBREL, PUBACK, PUBREC or PUBCOMP to the shard.
   void acknowledge(Connection& connection, const mqtt::PublishAck& packet);
+  // Returns a message in flight to its shared group.
+  void take_back(Connection& connection, mqtt::PacketId id);
 
   // --- messages from the shard -----------------------------------------------------------------
 

@@ -104,7 +104,9 @@ ByteView PublishFlow::payload_for_shards(const Connection& connection,
   const session::Session& session = connection.slot()->session;
   const bool is_accepted =
       !packet->topic.empty() && !is_broker_topic(packet->topic) &&
-      needs_.policy.authorize(session.subject(), access::Action::kPublish, packet->topic) &&
+      needs_.policy.authorize(session.subject(),
+                              access::Request::to_publish(packet->qos, packet->retain),
+                              packet->topic) &&
       !needs_.settings.is_over_budget(needs_.probe.memory_bytes()) &&
       !is_too_much_for_disk(*packet) &&
       !needs_.settings.shards.routes->is_refused(needs_.settings.self, session.key.tenant,
@@ -180,7 +182,9 @@ ReasonCode PublishFlow::check(const SessionSlot& slot, const mqtt::Publish& publ
   if (publish.topic.text().starts_with("$share/")) {
     return ReasonCode::kTopicNameInvalid;
   }
-  if (!needs_.policy.authorize(slot.session.subject(), access::Action::kPublish, publish.topic)) {
+  if (!needs_.policy.authorize(slot.session.subject(),
+                               access::Request::to_publish(publish.qos, publish.retain),
+                               publish.topic)) {
     needs_.probe.denied(DeniedAction::kPublish);
     return ReasonCode::kNotAuthorized;
   }

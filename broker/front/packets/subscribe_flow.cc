@@ -96,12 +96,15 @@ mqtt::ReasonCode SubscribeFlow::subscribe_one(SessionSlot& slot, const mqtt::Fil
   if (is_shared && !needs_.settings.offers.shared_subscriptions) {
     return ReasonCode::kSharedSubscriptionsNotSupported;
   }
-  const auto allowed = needs_.policy.authorize_filter(slot.session.subject(), request.filter);
+  const auto allowed =
+      needs_.policy.authorize_filter(slot.session.subject(), request.filter, subscribed.budget);
   const bool is_too_wide =
       allowed == access::FilterAccess::kSome && needs_all_topics(slot, request, needs_.settings);
-  if (allowed == access::FilterAccess::kNone || is_too_wide) {
+  if (allowed == access::FilterAccess::kNone || is_too_wide ||
+      !needs_.policy.admits(slot.session.subject(), request.filter, request.options.qos,
+                            subscribed.budget)) {
     needs_.probe.denied(DeniedAction::kSubscribe);
-    return ReasonCode::kNotAuthorized;
+    return subscribed.budget.is_spent() ? ReasonCode::kQuotaExceeded : ReasonCode::kNotAuthorized;
   }
   const session::Session& session = slot.session;
   const std::size_t held = session.subscriptions.size() + session.shares.subscribed();

@@ -37,6 +37,7 @@ class SubscribeFlow {
     SubscribeReply reply;
     std::uint32_t identifier = 0;  // Subscription Identifier of the packet; 0: none.
     std::vector<records::Subscribe::One> to_commit;
+    access::FilterBudget budget = {};
   };
 
   [[nodiscard]] mqtt::ReasonCode subscribe_one(SessionSlot& slot,

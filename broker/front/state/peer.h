@@ -6,7 +6,8 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
-#include "broker/mqtt/text/http_names.h"
+
+#include "broker/mqtt/text/gateway_names.h"
 
 namespace godwit::front {
 
@@ -18,9 +19,9 @@ enum class PeerKind : std::uint8_t {
 };
 
 // The client ids of each gateway's local clients begin with one of these texts.
+using mqtt::kAmqpClientPrefix;
+using mqtt::kCoapClientPrefix;
 using mqtt::kHttpClientPrefix;
-inline constexpr std::string_view kCoapClientPrefix = "$coap/";
-inline constexpr std::string_view kAmqpClientPrefix = "$amqp/";
 // In the CONNACK for a local client, this User Property has the user that an authenticator has
 // named.
 inline constexpr std::string_view kProvenUserProperty = "godwit-user";

@@ -6,7 +6,7 @@ add_room(amqp
           wire/sasl.cc wire/value.cc
   HEADERS connection.h translator.h
           common/counters.h common/port.h common/refusal.h common/settings.h
-          links/context.h links/link.h links/publisher.h links/receiver_link.h links/sender_link.h
+          links/clearance.h links/context.h links/link.h links/publisher.h links/receiver_link.h links/sender_link.h
           links/subscription.h links/uplink.h
           wire/address.h wire/engine.h wire/gate.h wire/message.h wire/sasl.h wire/value.h
   MAY_USE base mqtt client

@@ -42,6 +42,14 @@ void Connection::receive_mqtt(MqttId id, ByteView bytes, Instant now) {
   }
 }
 
+void Connection::receive_verdict(MqttId id, std::string_view topics, bool is_allowed, Instant now) {
+  Context& context = translator_->context();
+  if (const auto found = context.uplinks.find(id); found != context.uplinks.end()) {
+    found->second->clearance().take(topics, is_allowed);
+    context.deadline = now;
+  }
+}
+
 void Connection::mqtt_lost(MqttId id, Instant now) {
   Context& context = translator_->context();
   if (const auto found = context.uplinks.find(id); found != context.uplinks.end()) {

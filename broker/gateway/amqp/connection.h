@@ -50,8 +50,9 @@ class Connection {
   [[nodiscard]] ByteView output() const;
   void sent(std::size_t count, Instant now);
 
-  // Takes all bytes of the broker, cut anywhere. Both functions ignore an id that is closed.
+  // Takes all bytes of the broker, cut anywhere. These functions ignore an id that is closed.
   void receive_mqtt(MqttId id, ByteView bytes, Instant now);
+  void receive_verdict(MqttId id, std::string_view topics, bool is_allowed, Instant now);
   void mqtt_lost(MqttId id, Instant now);
 
   void tick(Instant now);

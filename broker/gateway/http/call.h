@@ -43,6 +43,7 @@ struct Call {
   std::string ack;
   // A publish whose key is honoured logs in twice (clients/choice.h), so its credentials are kept.
   std::string idempotency_key;
+  mqtt::Qos asked_qos = mqtt::Qos::kAtLeastOnce;  // With a key, `qos` is raised to 2.
   std::string authorization;
 
   [[nodiscard]] bool publishes() const {

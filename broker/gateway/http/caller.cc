@@ -5,6 +5,7 @@
 #include "base/encoding/base64.h"
 #include "broker/http/origins.h"
 #include "broker/http/parts.h"
+#include "broker/mqtt/text/user_name.h"
 #include "broker/mqtt/text/utf8.h"
 
 namespace godwit::door {
@@ -22,7 +23,7 @@ Result<client::ClientSettings, Problem> login_of(std::string_view authorization)
   }
   const Bytes decoded = from_base64(encoded.value_or("")).value_or(Bytes());
   const std::string_view text = as_text(decoded);
-  const std::string_view user = text.substr(0, text.find(':'));
+  const std::string_view user = text.substr(0, mqtt::colon_before_password(text));
   if (user == text || mqtt::find_invalid_utf8(user)) {
     return fail(Problem{Problem::kUnauthenticated,
                         "Authorization must be Basic, or Bearer with a JWT or a token of `godwit "

@@ -8,7 +8,7 @@ namespace godwit::gateway {
 LocalClient::LocalClient(Needs needs)
     : LocalConnection(needs.context, needs.index),
       mqtt_(std::move(needs.settings)),
-      current_until_(now() + Limits::kLogin),
+      fresh_until_(now() + Limits::kLogin),
       used_(now()),
       access_version_(gateway_port().access_version()) {
   mqtt_.connect(now());

@@ -32,17 +32,20 @@ class LocalClient : public LocalConnection, protected client::ClientEvents {
   [[nodiscard]] bool is_open() const override { return mqtt_.open(); }
   [[nodiscard]] bool is_online() const { return mqtt_.online(); }
   // Returns false if a new request must log in anew.
-  [[nodiscard]] bool is_current() const {
-    return is_open() && now() < current_until_ &&
-           access_version_ == gateway_port().access_version() &&
-           !gateway_port().has_passed(gateway_port().login_end(index()));
-  }
+  [[nodiscard]] bool is_current() const { return is_open() && !is_retired_ && has_fresh_login(); }
   // Makes the client end with its present requests.
-  void retire() { current_until_ = now(); }
+  void retire() { is_retired_ = true; }
 
  protected:
   // Reports that a login or a subscription is refused, or that the front has ended the connection.
   virtual void failed(mqtt::ReasonCode reason, std::string_view text) = 0;
+  [[nodiscard]] bool has_access_changed() const {
+    return access_version_ != gateway_port().access_version();
+  }
+  [[nodiscard]] bool has_fresh_login() const {
+    return now() < fresh_until_ && !has_access_changed() &&
+           gateway_port().can_reuse_login(index(), now());
+  }
   void note_use() { used_ = now(); }
   // This is called when the front has taken or given bytes.
   virtual void go_on() {}
@@ -72,10 +75,11 @@ class LocalClient : public LocalConnection, protected client::ClientEvents {
 
   client::Client mqtt_;
   Bytes unfinished_;  // This is the beginning of a packet from the front.
-  Instant current_until_;
+  const Instant fresh_until_;
   Instant used_;
   const std::uint32_t access_version_;
   mqtt::PacketId subscribe_id_;
+  bool is_retired_ = false;
 };
 
 }  // namespace godwit::gateway

@@ -133,6 +133,12 @@ void LocalClients::close(front::ConnectionIndex index, front::Turn& turn) {
   }
 }
 
+void LocalClients::follow_rules() {
+  if (std::exchange(rules_version_, port().rules_version()) != port().rules_version()) {
+    std::ranges::for_each(all_, [](const auto& one) { one.second.client->rules_changed(); });
+  }
+}
+
 void LocalClients::advance(front::Turn& turn) {
   set_now(turn.now);
   if (turn.now >= next_sweep_) {

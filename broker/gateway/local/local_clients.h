@@ -72,10 +72,13 @@ class LocalClients {
   void resume(front::ConnectionIndex index);
   void close(front::ConnectionIndex index, front::Turn& turn);
   void set_now(Instant now) { context_.now = now; }
+  // Tells the clients if the rules have changed. It is called before the gateways advance.
+  void follow_rules();
   // Gives the front what the clients have to say, and handles deadlines.
   void advance(front::Turn& turn);
   [[nodiscard]] Instant next_deadline() const {
-    return context_.due.empty() ? next_sweep_ : Instant::min();
+    return context_.due.empty() && rules_version_ == port().rules_version() ? next_sweep_
+                                                                            : Instant::min();
   }
   // Looks whether a retained read has ended or a socket has room. It is called before each flush.
   void poll(front::Turn& turn) {
@@ -106,6 +109,7 @@ class LocalClients {
   DueList leaving_;
   std::string key_;
   std::uint64_t made_ = 0;
+  std::uint32_t rules_version_ = 0;
   Instant next_sweep_ = kNever;
 };
 

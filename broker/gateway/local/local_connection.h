@@ -31,6 +31,7 @@ class LocalConnection {
     receive(front, turn);
   }
   virtual void sweep() = 0;
+  virtual void rules_changed() {}
   // Makes the connection due in the next turn.
   void wake() {
     if (!std::exchange(is_due_, true)) {

@@ -19,6 +19,14 @@ Result<void, Violation> Channel::take(const Frame& frame) {
     close();
     return {};
   }
+  if (frame.kind == Kind::kAsk) {
+    // Without a verdict the channel is about to close.
+    if (const auto verdict = gateway_port().may_receive(index(), as_text(frame.body))) {
+      place_.relay.send(
+          {*verdict ? Kind::kAllowed : Kind::kDenied, place_.peer, place_.id, 0, frame.body});
+    }
+    return {};
+  }
   if (frame.kind == Kind::kCredit) {
     if (frame.amount > under_way_) {
       return fail(Violation("credit for MQTT bytes that it has not got"));

@@ -22,7 +22,7 @@ class Channel final : public gateway::LocalConnection {
   };
   Channel(gateway::LocalContext& context, front::ConnectionIndex its_index, Place place);
 
-  // Takes a kData, kCredit or kClose.
+  // Takes a kData, kAsk, kCredit or kClose.
   [[nodiscard]] Result<void, Violation> take(const Frame& frame);
   // Ends the channel once the front has taken its whole packets.
   void close();

@@ -6,7 +6,7 @@
 namespace godwit::relay {
 namespace {
 
-bool has_body(Kind kind) { return kind <= Kind::kLog; }
+bool has_body(Kind kind) { return kind <= Kind::kDenied; }
 
 }  // namespace
 

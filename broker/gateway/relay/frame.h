@@ -25,9 +25,14 @@ enum class ChannelId : std::uint32_t {};  // The child counts them up for each p
 inline constexpr ChannelId kSocket{0};
 
 enum class Kind : std::uint8_t {
-  kPeer,    // The node has a new peer. The body is its certificate name.
-  kData,    // The body has bytes of a channel.
-  kLog,     // The body is text that the child has for the log.
+  kPeer,  // The node has a new peer. The body is its certificate name.
+  kData,  // The body has bytes of a channel.
+  kLog,   // The body is text that the child has for the log.
+  kAsk,   // The child asks whether a channel may still get the topic, or the whole filter, in the
+          // body.
+  kAllowed,  // The node answers with the same body.
+  kDenied,
+  kRules,   // The rules have changed. The answers before this frame no longer count.
   kOpen,    // The child opens an MQTT connection.
   kCredit,  // The other side may send `amount` more bytes on the channel.
   kClose,   // The channel ends after the bytes that were sent.

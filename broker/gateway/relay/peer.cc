@@ -73,6 +73,9 @@ Result<void, Violation> Peer::take(const Frame& frame) {
   if (frame.kind == Kind::kOpen) {
     return open(frame.channel);
   }
+  if (frame.kind == Kind::kAsk && (frame.channel == kSocket || frame.body.empty())) {
+    return fail(Violation("a question without a channel or a topic"));
+  }
   if (frame.channel == kSocket) {
     return take_for_socket(frame);
   }

@@ -241,6 +241,9 @@ Result<void, Violation> Relay::take(const Frame& frame) {
     case Kind::kCount:
       return count(frame);
     case Kind::kPeer:
+    case Kind::kAllowed:
+    case Kind::kDenied:
+    case Kind::kRules:
     case Kind::kStop:
       return fail(Violation("a frame that only the node sends"));
     default:
@@ -344,6 +347,7 @@ void Relay::sweep() {
 }
 
 void Relay::advance() {
+  context_.tell_of_rules();
   if (now() >= next_sweep_) {
     sweep();
   }

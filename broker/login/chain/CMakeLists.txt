@@ -1,7 +1,7 @@
 add_room(chain
   SOURCES chain.cc kinds.cc queue_desk.cc record.cc
   HEADERS chain.h kinds.h queue_desk.h record.h
-  MAY_USE base os access crypto front net login jwt http_login)
+  MAY_USE base os access crypto front net reader membership login jwt http_login)
 
 if(GODWIT_POSTGRESQL)
   target_link_libraries(room_chain PRIVATE room_sql_login)

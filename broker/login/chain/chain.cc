@@ -11,6 +11,7 @@ namespace {
 using access::AuthenticationResult;
 using access::AuthenticationVerdict;
 using login::Outcome;
+using membership::Feature;
 
 constexpr std::string_view kTokenMethod = "JWT";
 
@@ -72,10 +73,10 @@ Chain::Link Chain::link_for(const Authenticators::value_type& authenticator) {
   Record& record =
       records_.try_emplace(wanted.name, wanted.name, needs_.directory, needs_.log).first->second;
   const auto same = std::ranges::find_if(links_, [&](const Link& link) {
-    return link.definition() == wanted && !link.desk->has_ended() &&
-           link.desk->authenticator().files_digest() == authenticator->files_digest();
+    return !link.desk->has_ended() && link.desk->authenticator().is_same_as(*authenticator);
   });
-  const QueueDesk::Needs needs{needs_.clock, record, std::bind_front(&Chain::answered, this)};
+  const QueueDesk::Needs needs{needs_.clock, record, std::bind_front(&Chain::answered, this),
+                               needs_.keys_changed};
   Link link{same != links_.end() ? same->desk : std::make_shared<QueueDesk>(authenticator, needs),
             &record, nullptr};
   if (wanted.kind != login::Kind::kJwt && wanted.cache_seconds > 0) {
@@ -216,14 +217,32 @@ Chain::Verdict Chain::take(Login login, login::Answer answer) {
     pass(*link.record, link.definition().name, answer.cause, login);
     return advance(std::move(login));
   }
+  for (std::size_t later = login.position + 1; answer.has_other_audience && later < links_.size();
+       ++later) {
+    if (const login::Definition& its = links_[later].definition();
+        its.issuer == link.definition().issuer && concerns(its, login)) {
+      pass(*link.record, link.definition().name, answer.cause, login);
+      login.position = later;
+      return advance(std::move(login));
+    }
+  }
   if (answer.outcome != Outcome::kAccepted) {
     return refuse(*link.record, login, answer.outcome, answer.cause);
   }
+  // At a lower level, the user name stands in for the client id only in a deny.
+  answer.terms.binds_client_id =
+      login.credentials.origin.is_local &&
+      (link.definition().client_id == "user" || !answer.binding.client_id.empty()) &&
+      needs_.has_feature(Feature::kExtendedGrants);
   auto accepted = login::check_answer(link.definition(), std::move(answer));
   if (!accepted) {
     return refuse(*link.record, login, Outcome::kRefused, accepted.error().text);
   }
   accepted->grant = grants_.share(accepted->grant);
+  if (link.definition().kind != login::Kind::kJwt) {
+    accepted->asked_again_at =
+        needs_.clock.now() + std::chrono::seconds(link.definition().cache_seconds);
+  }
   if (link.cache != nullptr) {
     link.cache->remember(cache_key(login), *accepted, needs_.clock.now());
   }
@@ -237,8 +256,11 @@ Chain::Verdict Chain::accept(Link& link, const Login& login, const login::Accept
   if (!result) {
     return refuse(*link.record, login, Outcome::kRefused, result.error().text);
   }
-  if (!needs_.can_store_grants()) {
-    return refuse(*link.record, login, Outcome::kUnavailable, needs_.lack_of_grants);
+  if (!needs_.has_feature(Feature::kGrants)) {
+    return refuse(*link.record, login, Outcome::kUnavailable, describe_lack(Feature::kGrants));
+  }
+  if (accepted.grant.is_extended() && !needs_.has_feature(Feature::kExtendedGrants)) {
+    return refuse(*link.record, login, Outcome::kRefused, describe_lack(Feature::kExtendedGrants));
   }
   link.record->count(Outcome::kAccepted);
   return *std::move(result);

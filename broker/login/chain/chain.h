@@ -17,6 +17,7 @@
 #include "broker/login/answer_cache.h"
 #include "broker/login/chain/kinds.h"
 #include "broker/login/chain/queue_desk.h"
+#include "cluster/membership/features.h"
 
 namespace godwit::chain {
 
@@ -28,8 +29,8 @@ class Chain final : public net::AuthenticationService {
     const Clock& clock;
     const Log& log;
     std::function<bool(std::string_view)> is_local_user;
-    std::function<bool()> can_store_grants;
-    std::string lack_of_grants;  // This tells the operator what to do otherwise.
+    std::function<bool(membership::Feature)> has_feature;
+    std::function<void()> keys_changed;
     std::vector<std::string> listener_names;
     std::string directory;  // It is empty on a node without a disk.
   };

@@ -2,8 +2,10 @@
 
 #include <utility>
 
+#include "broker/login/checks.h"
 #include "broker/login/kinds/http/load.h"
 #include "broker/login/kinds/jwt/load.h"
+#include "broker/outbound/reader/files.h"
 #ifdef GODWIT_HAS_SQL_LOGIN
 #include "broker/login/kinds/postgresql/load.h"
 #endif
@@ -12,14 +14,18 @@ namespace godwit::chain {
 namespace {
 
 Result<Authenticators::value_type> load_one(const login::Definition& definition) {
+  const auto credentials = reader::read_credentials(login::files_of(definition));
+  if (!credentials) {
+    return fail(Error{credentials.error().front().sentence()});
+  }
   switch (definition.kind) {
     case login::Kind::kJwt:
-      return jwt::load(definition);
+      return jwt::load(definition, *credentials);
     case login::Kind::kHttp:
-      return http_login::load(definition);
+      return http_login::load(definition, *credentials);
 #ifdef GODWIT_HAS_SQL_LOGIN
     case login::Kind::kPostgresql:
-      return sql_login::load(definition);
+      return sql_login::load(definition, *credentials);
 #endif
     default:
       return fail(Error{"this build lacks that kind of authenticator"});

@@ -136,6 +136,7 @@ void QueueDesk::report(std::string_view fault) {
 
 void QueueDesk::keep(std::string_view text) {
   if (!is_stopping_) {
+    needs_.keys_changed();
     needs_.record.keep(text);
   }
 }

@@ -38,6 +38,7 @@ class QueueDesk final : public login::Desk {
     Record& record;
     // The desk calls this once for each login that is not withdrawn, and holds no lock meanwhile.
     std::function<void(Login, login::Answer)> answered;
+    std::function<void()> keys_changed;
   };
   // Starts the threads.
   QueueDesk(std::shared_ptr<const login::Authenticator> authenticator, Needs needs);

@@ -15,6 +15,7 @@
 #include <thread>
 #include <vector>
 
+#include <array>
 #include "broker/net/sockets/poll_timeout.h"
 
 namespace godwit::net {
@@ -170,6 +171,23 @@ Result<OwnedSocket> connect_to(const ServerAddress& server, const Clock& clock, 
     failed = i == 0 || error != EAFNOSUPPORT ? error : failed;
   }
   return refuse(server, connect_error_text(failed));
+}
+
+Result<std::vector<std::string>> addresses_of(const ServerAddress& server, const Clock& clock,
+                                              const ConnectWait& wait) {
+  const auto list = resolve_aside(server, clock, wait);
+  if (!list) {
+    return fail(list.error());
+  }
+  std::vector<std::string> addresses;
+  for (const addrinfo* one = list->get(); one != nullptr; one = one->ai_next) {
+    std::array<char, NI_MAXHOST> text{};
+    if (getnameinfo(one->ai_addr, one->ai_addrlen, text.data(), NI_MAXHOST, nullptr, 0,
+                    NI_NUMERICHOST) == 0) {
+      addresses.emplace_back(text.data());
+    }
+  }
+  return addresses;
 }
 
 }  // namespace godwit::net

@@ -7,6 +7,7 @@
 #include <functional>
 #include <string>
 
+#include <vector>
 #include "base/result.h"
 #include "base/time.h"
 #include "broker/net/sockets/owned_socket.h"
@@ -31,5 +32,10 @@ using ConnectWait = std::function<bool(pollfd& socket, Instant until)>;
 // Connection refused".
 [[nodiscard]] Result<OwnedSocket> connect_to(const ServerAddress& server, const Clock& clock,
                                              Instant deadline, const ConnectWait& wait = {});
+
+// Returns the numeric addresses of the server, for a library that connects by itself.
+[[nodiscard]] Result<std::vector<std::string>> addresses_of(const ServerAddress& server,
+                                                            const Clock& clock,
+                                                            const ConnectWait& wait);
 
 }  // namespace godwit::net

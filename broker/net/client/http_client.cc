@@ -10,6 +10,8 @@
 
 #include "base/check.h"
 #include "base/encoding/plain_text.h"
+#include "broker/net/layers/tls/pem_file.h"
+#include "broker/net/layers/tls/tls_pem.h"
 #include "broker/net/sockets/local_path.h"
 
 namespace godwit::net {
@@ -75,7 +77,13 @@ Result<http::Response> HttpClient::send(const http::Request& request, Duration t
   set(CURLOPT_HTTP_VERSION, long{CURL_HTTP_VERSION_1_1});
   set(CURLOPT_TIMEOUT_MS, long{timeout / std::chrono::milliseconds(1)});
   if (!endpoint_.ca_file.empty()) {
-    set(CURLOPT_CAINFO, endpoint_.ca_file.c_str());
+    auto text = read_pem(endpoint_.ca_file);
+    if (const auto valid = text ? parse_bundle(*text) : fail(text.error()); !valid) {
+      return fail(valid.error());
+    }
+    curl_blob blob{text->pem.data(), text->pem.size(), CURL_BLOB_COPY};
+    set(CURLOPT_CAINFO, nullptr);
+    set(CURLOPT_CAINFO_BLOB, &blob);
     set(CURLOPT_CAPATH, nullptr);
   }
   set(CURLOPT_CUSTOMREQUEST, request.method.c_str());

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/os/clocks.h"
+#include "broker/access/rules/rule_parser.h"
 #include "broker/config/files/warnings.h"
 #include "broker/front/connections/steering/steering.h"
 #include "broker/front/delivery/gateway_port.h"
@@ -65,7 +66,10 @@ void LiveAccess::stored(std::string_view key, std::string_view value) {
       changed_users_.set(admin::StoredAccess::name_in(key));
     }
   }
-  changes_.rules = changes_.rules || key.starts_with(admin::kRuleRecord);
+  if (key.starts_with(admin::kRuleRecord)) {
+    changes_.rules = true;
+    changed_rules_.set(key);
+  }
   changes_.bans = changes_.bans || key.starts_with(admin::kBanRecord);
   if (!std::exchange(is_posted_, true)) {
     needs_.service.post([this] { apply({}); });
@@ -80,7 +84,9 @@ std::shared_ptr<const admin::AccessState> LiveAccess::state() const {
 void LiveAccess::apply(Changes changes) {
   const std::shared_ptr<const admin::AccessState> before = state();
   auto now = std::make_shared<admin::AccessState>(files_);
+  const bool has_new_file = changes.rules;
   PackedMap names;
+  PackedMap rule_keys;
   {
     const std::lock_guard lock(mutex_);
     records_.remove_expired(needs_.clock.now());
@@ -89,13 +95,15 @@ void LiveAccess::apply(Changes changes) {
                changes.bans || changes_.bans};
     changes_ = {};
     names = std::exchange(changed_users_, {});
+    rule_keys = std::exchange(changed_rules_, {});
     is_posted_ = false;
   }
   now->ignores_user_names = config::anonymous_of(config_, now->stored.users().size() > 0) ==
                             access::Anonymous::kEverybody;
-  now->policy = changes.rules ? now->stored.rules_before(files_.policy) : before->policy;
+  now->policy = before->policy;
   if (changes.rules) {
-    warn_of(*now->policy);
+    now->policy = has_new_file ? with_rules(*files_.policy, now->stored.rules())
+                               : with_rules(*before->policy, now->stored.rules(rule_keys));
   }
   const bool has_letters = presumes_letters_ || now->stored.reserves(mqtt::kDeadPrefix);
   if (has_letters != now->policy->has_dead_letters()) {
@@ -115,11 +123,12 @@ void LiveAccess::apply(Changes changes) {
     }});
   }
   if (changes.users || changes.rules) {
-    on_fronts({[](front::Front& front, front::Turn&) { front.gateway_port().access_changed(); }});
+    forget_gateway_logins();
   }
   if (changes.bans) {
     on_fronts({[bans = now->bans](front::Front& front, front::Turn& turn) {
       front.steering(turn).set_bans(bans);
+      front.gateway_port().bans_changed();
     }});
   }
   const std::lock_guard lock(mutex_);
@@ -194,6 +203,25 @@ void LiveAccess::presume_letters(bool are_in_use) {
   if (std::exchange(presumes_letters_, are_in_use) != are_in_use) {
     apply({});
   }
+}
+
+void LiveAccess::forget_gateway_logins() {
+  on_fronts({[](front::Front& front, front::Turn&) { front.gateway_port().access_changed(); }});
+}
+
+std::shared_ptr<const access::Policy> LiveAccess::with_rules(
+    const access::Policy& policy, const std::vector<access::StoredRule>& rules) {
+  std::size_t doubts = 0;
+  for (const access::StoredRule& rule : rules) {
+    if (const auto doubt = access::doubt_about_rule(rule.line);
+        !doubt.empty() && ++doubts <= config::kRuleWarningsMax) {
+      needs_.ports.log.warn("rule_doubtful", {{"detail", "the stored rule " + rule.name + ": " +
+                                                             std::string(doubt)}});
+    }
+  }
+  auto changed = policy.with_stored(rules);
+  warn_of(*changed);
+  return changed;
 }
 
 void LiveAccess::warn_of(const access::Policy& policy) {

@@ -45,6 +45,8 @@ class LiveAccess final : public front::OwnRecords {
   void set_incomplete(bool is_incomplete);
   // Sets what holds at this node while no record reserves $dead/.
   void presume_letters(bool are_in_use);
+  // Makes HTTP and CoAP log in again for their next requests.
+  void forget_gateway_logins();
   void set_rates(const std::shared_ptr<const front::RatePlan>& rates);
 
  private:
@@ -59,6 +61,8 @@ class LiveAccess final : public front::OwnRecords {
   void apply(Changes changes);
   void apply_users(const admin::AccessState& before, const admin::AccessState& now,
                    const PackedMap& names);
+  [[nodiscard]] std::shared_ptr<const access::Policy> with_rules(
+      const access::Policy& policy, const std::vector<access::StoredRule>& rules);
   void warn_of(const access::Policy& policy);
   void on_fronts(const net::FrontCall& call);
   // Calls `then` on the service thread when each front has taken the mail that it has now.
@@ -79,6 +83,7 @@ class LiveAccess final : public front::OwnRecords {
   // These users have changed in a way that may concern sessions or connections. A new hash does so
   // only if the name has left the file before (shard_server::Namesakes).
   PackedMap changed_users_;
+  PackedMap changed_rules_;  // The keys are those of their records.
   bool has_file_lost_users_ = false;
   bool is_posted_ = true;  // `apply` will run, so a further record need not ask for it.
   std::shared_ptr<const admin::AccessState> state_;

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "broker/config/connectors.h"
+#include "broker/connector/checks.h"
 #include "broker/connector/runner/trial.h"
 #include "broker/front/state/connector_peer.h"
 #include "broker/node/connectors/connector_metrics.h"
@@ -174,6 +175,9 @@ Result<std::string, Problems> Connectors::check(std::string_view name,
   const auto read = config::connector_from_json(name, definition, config_.connector_settings);
   if (!read) {
     return fail(read.error());
+  }
+  if (const auto obstacle = connector::obstacle_of(*read)) {
+    return fail(Problems{{std::string(obstacle->option) + ": " + obstacle->text}});
   }
   if (const auto fits = check_beside(*read, plan_); !fits) {
     return fail(Problems{fits.error()});

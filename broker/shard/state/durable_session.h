@@ -10,7 +10,7 @@
 
 #include "base/containers/fifo.h"
 #include "broker/mqtt/text/connector_names.h"
-#include "broker/mqtt/text/http_names.h"
+#include "broker/mqtt/text/gateway_names.h"
 #include "broker/records/rows/row.h"
 #include "broker/routing/topic_index.h"
 #include "broker/session/subscription_list.h"

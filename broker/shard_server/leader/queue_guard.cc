@@ -4,7 +4,7 @@
 #include <utility>
 #include <variant>
 
-#include "broker/access/rules/rule.h"
+#include "broker/access/rules/rule_set.h"
 #include "broker/records/message_record.h"
 #include "broker/shard_server/common/settings.h"
 
@@ -33,10 +33,8 @@ bool grant_denies(const access::Subject& subject, mqtt::TopicName topic) {
   if (grant.empty() || grant->is_superuser) {
     return false;
   }
-  const auto first = std::ranges::find_if(grant->rules, [&](const access::Permission& rule) {
-    return rule.subscribe && access::matches(rule, subject, topic);
-  });
-  return first != grant->rules.end() && !first->allow;
+  const auto* first = access::first_of_grant(subject, access::Action::kSubscribe, topic);
+  return first != nullptr && !first->allow;
 }
 
 }  // namespace
@@ -57,12 +55,13 @@ void QueueGuard::follow(const shard::Effects& effects, shard::Sessions& sessions
       look_at_filters(*session, sessions);
     }
   }
+  access::FilterBudget budget;
   for (const shard::Event& event : effects.events) {
     if (const auto* ended = std::get_if<shard::SessionEnded>(&event)) {
       restricted_.erase(ended->session);
     } else if (const auto* route = std::get_if<shard::RouteChanged>(&event)) {
       if (const auto* session = route->add ? sessions.find(route->session) : nullptr) {
-        look_at(*session, route->filter);
+        look_at(*session, route->filter, budget);
       }
     }
   }
@@ -76,21 +75,23 @@ void QueueGuard::look_at_all(shard::Sessions& sessions) {
 
 void QueueGuard::look_at_filters(const shard::DurableSession& session,
                                  const shard::Sessions& sessions) {
+  access::FilterBudget budget;
   for (const records::Subscribe::One& one : sessions.subscriptions(session)) {
     if (shard::brings_messages(one)) {
-      look_at(session, one.filter);
+      look_at(session, one.filter, budget);
     }
   }
 }
 
-void QueueGuard::look_at(const shard::DurableSession& session, std::string_view filter) {
+void QueueGuard::look_at(const shard::DurableSession& session, std::string_view filter,
+                         access::FilterBudget& budget) {
   const auto parsed = mqtt::TopicFilter::from_checked(filter);
   // A shared group skips members that may not see a message.
   if (parsed.is_shared() || session.is_connector() || restricted_.contains(session.number)) {
     return;
   }
   access::Principal principal{session.row.tenant, session.row.user_name, session.row.login.grant};
-  if (policy_.authorize_filter({principal, session.row.client_id}, parsed) !=
+  if (policy_.authorize_filter({principal, session.row.client_id}, parsed, budget) !=
       access::FilterAccess::kAll) {
     restricted_.emplace(session.number, std::move(principal));
   }

@@ -37,7 +37,8 @@ class QueueGuard {
 
   void look_at_all(shard::Sessions& sessions);
   void look_at_filters(const shard::DurableSession& session, const shard::Sessions& sessions);
-  void look_at(const shard::DurableSession& session, std::string_view filter);
+  void look_at(const shard::DurableSession& session, std::string_view filter,
+               access::FilterBudget& budget);
   // `slice` is null unless the messages go only to the sessions of a slice.
   void judge_messages(std::string_view messages, const records::PublishSlice* slice,
                       shard::Sessions& sessions, Verdicts& verdicts) const;

@@ -47,15 +47,17 @@ void check_grant(std::string_view bytes) {
   }
 }
 
+Result<KeySet> read_one_secret(std::string_view text) { return read_secrets({std::string(text)}); }
+
 void check_token_and_keys(std::string_view text) {
   const std::string_view token = text.substr(0, text.find('\n'));
   const std::string_view keys = text.substr(std::min(text.size(), token.size() + 1));
   CHECK(check_token(token, trusted_keys()) != Outcome::kAccepted);
-  for (const auto read : {read_jwks, read_key_file, read_secret_file}) {
+  for (const auto read : {read_jwks, read_key_file, read_one_secret}) {
     const KeySet set = read(keys).value_or(KeySet());
     CHECK(set.keys.size() <= kKeysMax);
     for (const Key& key : set.keys) {
-      CHECK(key.serves("HS256") == (read == read_secret_file));
+      CHECK(key.serves("HS256") == (read == read_one_secret));
     }
     check_token(token, set);
   }

@@ -29,7 +29,7 @@ class PathPlay {
         path_(path),
         venue_(venue),
         is_persistent_(scene.is_persistent || path == Path::kQueued),
-        qos_(static_cast<mqtt::Qos>(scene.qos == 0 && path == Path::kQueued ? 1 : scene.qos)) {}
+        qos_(static_cast<mqtt::Qos>(scene.qos_on(path))) {}
 
   void run() {
     call_witness();
@@ -192,7 +192,8 @@ class PathPlay {
     if (path_ == Path::kPublish && scene_.is_v5 && scene_.qos != 0) {
       for (const Topic& topic : topics) {
         agree(!mqtt::is_error(client.expect<mqtt::PublishAck>().reason_code),
-              scene_.standings[1].may_publish(topic), "the publish on " + text_of(topic));
+              scene_.standings[1].may_publish(topic, scene_.qos),
+              "the publish on " + text_of(topic));
       }
     }
   }

@@ -19,8 +19,10 @@ std::string joined(const Range& range, Print print) {
 
 std::string json_of_lines(const std::optional<Lines>& lines) {
   const auto print = [](const Line& line) {
-    return fmt::format(R"(["{}", "{}", "{}", "{}"])", line.allow ? "allow" : "deny", line.who,
-                       line.what, text_of(line.pattern));
+    return fmt::format(
+        R"(["{}", "{}", "{}", "{}"{}{}])", line.allow ? "allow" : "deny", line.who, line.what,
+        text_of(line.pattern), line.qos ? fmt::format(R"(, "qos {}")", *line.qos) : "",
+        line.retain.has_value() ? fmt::format(R"(, "retain {}")", *line.retain) : "");
   };
   return lines ? fmt::format("[{}]", joined(*lines, print)) : "null";
 }
@@ -29,13 +31,14 @@ std::string json_of_standing(const Standing& one) {
   const Claims& claims = one.claims;
   return fmt::format(
       R"({{"stored": {}, "file": {}, "has_grant": {}, "roles": [{}], "attributes": {{{}}}, )"
-      R"("rules": {}, "is_superuser": {}, "is_unreadable": {}}})",
+      R"("rules": {}, "is_superuser": {}, "is_unreadable": {}, "binds_client_id": {}}})",
       json_of_lines(one.rules.stored), json_of_lines(one.rules.file), one.has_grant,
       joined(claims.roles, [](const std::string& role) { return fmt::format(R"("{}")", role); }),
       joined(
           claims.attributes,
           [](const auto& pair) { return fmt::format(R"("{}": "{}")", pair.first, pair.second); }),
-      json_of_lines(claims.rules), claims.is_superuser, claims.is_unreadable);
+      json_of_lines(claims.rules), claims.is_superuser, claims.is_unreadable,
+      claims.binds_client_id);
 }
 
 std::string json_of_paths(const Scene& scene) {
@@ -71,6 +74,14 @@ bool is_telling(const Scene& scene, std::uint64_t turn) {
          (turn % 3 == 0 ? scene.may_subscribe(Path::kGroup) : is_mixed(Path::kLive));
 }
 
+// A gateway chooses the QoS and the filters of its packets itself.
+bool suits_every_protocol(const Standing& client) {
+  return client.has_grant && !client.user.starts_with('$') && !client.is_of_gateway() &&
+         std::ranges::none_of(client.all_lines(), [](const Line& line) {
+           return line.qos.has_value() || line.retain.has_value() || line.what == "filter";
+         });
+}
+
 }  // namespace
 
 std::string json_of(const Scene& scene) {
@@ -91,13 +102,16 @@ std::string json_of(const Scene& scene) {
 void print_sample(std::uint64_t first, std::uint64_t count) {
   for (std::uint64_t seed = first, printed = 0; printed < count; ++seed) {
     const Scene by_mqtt = for_real_cluster(draw_scene(seed));
+    if (!std::ranges::all_of(by_mqtt.standings, suits_every_protocol) ||
+        !is_telling(by_mqtt, printed)) {
+      continue;
+    }
     Scene by_gateway = by_mqtt;
     for (Standing& standing : by_gateway.standings) {
-      standing.client_id = "$gateway/1";
+      standing.client_id = "$http/1";
     }
-    const Standing& client = by_mqtt.standings[0];
-    if (client.has_grant && !client.user.starts_with('$') && is_telling(by_mqtt, printed) &&
-        is_telling(by_gateway, printed)) {
+    by_gateway.of_filter = matching(by_gateway.filter, all_topics(3, by_gateway.standings));
+    if (is_telling(by_gateway, printed)) {
       fmt::print("{{\"mqtt\": {}, \"gateway\": {}}}\n", json_of(by_mqtt), json_of(by_gateway));
       ++printed;
     }

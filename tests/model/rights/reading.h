@@ -15,9 +15,11 @@ using Topics = std::vector<Topic>;
 
 struct Line {
   bool allow = false;
-  std::string who;  // The lines of a grant are for "everyone".
-  std::string what;
+  std::string who;   // The lines of a grant are for "everyone".
+  std::string what;  // In a grant, "filter" stands for a topic with `eq`.
   Topic pattern;
+  std::optional<int> qos = {};  // Only the lines of a grant have these two conditions.
+  std::optional<bool> retain = {};
   friend bool operator==(const Line&, const Line&) = default;
 };
 using Lines = std::vector<Line>;
@@ -34,6 +36,7 @@ struct Claims {
   std::optional<Lines> rules = {};
   bool is_superuser = false;
   bool is_unreadable = false;
+  bool binds_client_id = false;
 };
 
 enum class Reach { kAll, kSome, kNone };
@@ -46,9 +49,16 @@ struct Standing {
   bool has_grant = false;
   Claims claims = {};
 
-  [[nodiscard]] bool may_publish(const Topic& topic) const;
+  [[nodiscard]] bool may_publish(const Topic& topic, int qos, bool retain = false) const;
   [[nodiscard]] bool may_read(const Topic& topic) const;
   [[nodiscard]] Reach reach(const Topics& topics) const;
+  // The topics stand for all that the filter matches.
+  [[nodiscard]] bool may_subscribe(const Topic& filter, int qos, const Topics& topics) const;
+  [[nodiscard]] bool is_of_gateway() const;
+  // Returns the lines of the operator in their order, and those of the grant.
+  [[nodiscard]] Lines all_lines() const;
+  // Returns the filters that the line's pattern means for this client.
+  [[nodiscard]] Topics meanings(const Line& line) const;
 };
 
 [[nodiscard]] Topics matching(const Topic& filter, const Topics& topics);

@@ -1,6 +1,8 @@
 #include "tests/model/rights/scene.h"
 
+#include <algorithm>
 #include <random>
+#include <set>
 
 namespace godwit::rights {
 namespace {
@@ -15,11 +17,7 @@ class Drawing {
     return words.begin()[below(words.size())];
   }
 
-  const Topics& topics() const {
-    static const Topics kShort = all_topics(2);
-    static const Topics kLong = all_topics(3);
-    return levels_ == 2 ? kShort : kLong;
-  }
+  Topics topics(const Scene& scene) const { return all_topics(levels_, scene.standings); }
 
   // Topics with the words that names have are drawn more often, because placeholders match them.
   Topic topic(const Topics& from) {
@@ -37,6 +35,28 @@ class Drawing {
       levels.emplace_back("#");
     }
     return levels;
+  }
+
+  Topic filter() { return pattern({"a", "a", "b", "$x", "+", "+", "+"}); }
+
+  Lines crowd() {
+    const std::string who =
+        word({"everyone", "everyone", "authenticated", "user a", "client b", "role r"});
+    Lines drawn(16 + below(24));
+    for (Line& line : drawn) {
+      line = {one_in(2), who, "any", Topic(levels_)};
+      for (std::string& level : line.pattern) {
+        level = word({"a", "a", "b", "b", "", "$x", "+", "+", "%u", "%c", "%{site}"});
+      }
+      if (one_in(2)) {
+        line.pattern.resize(one_in(4) ? levels_ - 1 : levels_);
+        line.pattern.emplace_back("#");
+      }
+      if (one_in(6)) {
+        line = {false, who, "filter", one_in(2) ? filter() : line.pattern};
+      }
+    }
+    return drawn;
   }
 
   Rules rules() {
@@ -75,8 +95,21 @@ class Drawing {
   }
 
  private:
+  void narrow(Line& line, bool is_of_grant) {
+    if (one_in(3)) {
+      line = {is_of_grant && one_in(2), line.who, "filter", filter()};
+    }
+    if (is_of_grant && one_in(2)) {
+      line.qos = static_cast<int>(below(3));
+    }
+    if (is_of_grant && one_in(3)) {
+      line.retain = one_in(2);
+    }
+  }
+
   Lines lines(std::size_t count_max, bool is_of_grant) {
     Lines drawn(below(count_max + 1));
+    const bool has_conditions = one_in(3);
     for (Line& line : drawn) {
       line = {!one_in(3),
               is_of_grant ? "everyone"
@@ -84,6 +117,13 @@ class Drawing {
                                   "anonymous", "user a", "client b", "role a", "role r", "role r"}),
               word({"any", "any", "subscribe", "publish"}),
               pattern({"a", "b", "", "$x", "+", "+", "%u", "%c", "%{site}", "%{site}", "%{zone}"})};
+      if (has_conditions) {
+        narrow(line, is_of_grant);
+      }
+    }
+    if (!is_of_grant && one_in(8)) {
+      const Lines more = crowd();
+      drawn.insert(drawn.begin(), more.begin(), more.end());
     }
     // A wide rule at the end gives the rules that deny something to take away.
     for (const char* top : {"+", "$x", "$SYS", "$dead"}) {
@@ -99,8 +139,9 @@ class Drawing {
 };
 
 void draw_standings(Drawing& draw, Scene& scene) {
-  Standing now{.user = draw.word({"a", "a", "a", "a", "a", "b", "b", "b", "", "+", "a/b", "$x"}),
-               .client_id = draw.word({"a", "a", "b", "b", "b", "#", "a/b", "$x"})};
+  Standing now{
+      .user = draw.word({"a", "a", "a", "a", "a", "b", "b", "b", "", "+", "a/b", "$x"}),
+      .client_id = draw.word({"a", "a", "b", "b", "b", "#", "a/b", "$x", "$coap/1", "$amqp/1"})};
   now.has_grant = !now.user.empty() && !draw.one_in(10);
   scene.change = now.has_grant ? static_cast<Change>(draw.below(4)) : Change::kNone;
   for (std::size_t at = 0; at < scene.standings.size(); ++at) {
@@ -109,6 +150,7 @@ void draw_standings(Drawing& draw, Scene& scene) {
     }
     if (now.has_grant && (at != 1 || scene.change != Change::kNone)) {
       now.claims = draw.claims();
+      now.claims.binds_client_id = now.is_of_gateway() && draw.one_in(2);
     }
     scene.standings.at(at) = now;
   }
@@ -117,18 +159,30 @@ void draw_standings(Drawing& draw, Scene& scene) {
 bool arrives(const Scene& scene, Path path, const Topic& topic) {
   const auto& [first, second, third] = scene.standings;
   if (path == Path::kPublish) {
-    return second.may_publish(topic);
+    return second.may_publish(topic, scene.qos);
   }
   if (path == Path::kWill) {
     Standing when_due = second;
     when_due.rules =
         scene.delays_will || scene.change == Change::kTakeover ? third.rules : second.rules;
-    return scene.may_set_will(topic) && when_due.may_publish(topic);
+    return scene.may_set_will(topic) && when_due.may_publish(topic, scene.qos);
   }
   if (path == Path::kGroup && scene.setup == Setup::kCluster) {
     return second.reach(scene.of_filter) == Reach::kAll;
   }
   return second.may_read(topic) && (path != Path::kQueued || third.may_read(topic));
+}
+
+// Adds the ends of topics that a filter tells apart behind so many levels.
+void add_tails(Topic filter, std::size_t levels, std::set<Topic>& tails) {
+  std::erase(filter, "#");
+  std::ranges::replace(filter, std::string("+"), std::string("z"));
+  Topic tail;
+  for (std::size_t at = levels; at < filter.size(); ++at) {
+    tail.push_back(filter[at]);
+    tails.insert(tail);
+    tails.insert(Topic(tail.size() + 1, "z"));
+  }
 }
 
 }  // namespace
@@ -138,13 +192,14 @@ const Topics& Scene::topics(Path path) const {
 }
 
 bool Scene::may_subscribe(Path path) const {
-  const Reach reach = standings.at(path == Path::kRetained ? 1 : 0).reach(of_filter);
-  return path == Path::kGroup && setup == Setup::kCluster ? reach == Reach::kAll
-                                                          : reach != Reach::kNone;
+  const Standing& client = standings.at(path == Path::kRetained ? 1 : 0);
+  return client.may_subscribe(filter, qos_on(path), of_filter) &&
+         (path != Path::kGroup || setup != Setup::kCluster ||
+          client.reach(of_filter) == Reach::kAll);
 }
 
 bool Scene::may_set_will(const Topic& topic) const {
-  return topic[0] == "$SYS" || standings.at(standing_of_will()).may_publish(topic);
+  return topic[0] == "$SYS" || standings.at(standing_of_will()).may_publish(topic, qos);
 }
 
 std::vector<std::size_t> Scene::arriving(Path path) const {
@@ -160,19 +215,32 @@ std::vector<std::size_t> Scene::arriving(Path path) const {
 }
 
 // No rule and no name has the word "z", so it stands for all other words.
-Topics all_topics(std::size_t levels) {
+Topics all_topics(std::size_t levels, std::span<const Standing> clients) {
+  std::set<Topic> words;
+  for (const char* word : {"a", "b", "", "$x", "z"}) {
+    words.insert(Topic{word});
+  }
+  std::set<Topic> tails{Topic{"z"}};
+  for (const Standing& client : clients) {
+    for (const Line& line : client.all_lines()) {
+      for (const Topic& filter : client.meanings(line)) {
+        add_tails(filter, levels, tails);
+      }
+    }
+  }
   Topics all{Topic()};
   for (std::size_t at = 0; all[at].size() <= levels; ++at) {
-    for (const std::string& word :
-         all[at].size() < levels ? Words{"a", "b", "", "$x", "z"} : Words{"z"}) {
+    for (const Topic& more : all[at].size() < levels ? words : tails) {
       Topic longer = all[at];
-      longer.push_back(word);
+      longer.insert(longer.end(), more.begin(), more.end());
       all.push_back(std::move(longer));
     }
   }
   std::erase_if(all, [](const Topic& topic) { return topic.empty() || topic == Topic{""}; });
   return all;
 }
+
+Lines draw_crowd(std::uint64_t seed) { return Drawing(seed).crowd(); }
 
 Scene draw_scene(std::uint64_t seed) {
   constexpr std::size_t kClusterOneIn = 64;  // A cluster costs as much as dozens of single nodes.
@@ -187,14 +255,15 @@ Scene draw_scene(std::uint64_t seed) {
   scene.leaves_late = draw.one_in(4);
   scene.delays_will = scene.is_v5 && scene.is_persistent && draw.one_in(2);
   scene.restarts = scene.setup == Setup::kDisk && draw.one_in(6);
+  const Topics topics = draw.topics(scene);
   while (scene.of_filter.size() < kCasesOfPath) {
-    scene.filter = draw.pattern({"a", "a", "b", "$x", "+", "+", "+"});
-    scene.of_filter = matching(scene.filter, draw.topics());
+    scene.filter = draw.filter();
+    scene.of_filter = matching(scene.filter, topics);
   }
   for (Topics left = scene.of_filter; scene.read.size() < kCasesOfPath;) {
     std::erase(left, scene.read.emplace_back(draw.topic(left)));
     scene.written.push_back(draw.one_in(16) ? Topic{draw.word({"$SYS", "$dead"}), "a", "b"}
-                                            : draw.topic(draw.topics()));
+                                            : draw.topic(topics));
   }
   return scene;
 }

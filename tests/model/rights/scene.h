@@ -4,6 +4,7 @@
 
 #include <array>
 #include <cstdint>
+#include <span>
 #include <string_view>
 
 #include "tests/model/rights/reading.h"
@@ -44,6 +45,7 @@ struct Scene {
   Topics written = {};
 
   [[nodiscard]] const Topics& topics(Path path) const;
+  [[nodiscard]] int qos_on(Path path) const { return qos == 0 && path == Path::kQueued ? 1 : qos; }
   [[nodiscard]] bool may_subscribe(Path path) const;
   // A new login sets a new will, whereas AUTH keeps the will.
   [[nodiscard]] std::size_t standing_of_will() const { return change == Change::kAuth ? 0 : 1; }
@@ -52,8 +54,11 @@ struct Scene {
   [[nodiscard]] std::vector<std::size_t> arriving(Path path) const;
 };
 
-// Returns a topic of each class that patterns of so many levels, and a `#`, can tell apart.
-[[nodiscard]] Topics all_topics(std::size_t levels);
+// Returns a topic of each class that patterns of so many levels, and a `#`, can tell apart. A name
+// with a slash makes a deny of these clients longer, which adds classes.
+[[nodiscard]] Topics all_topics(std::size_t levels, std::span<const Standing> clients = {});
+// Returns many narrow lines for the same people, so that an index of them has to branch.
+[[nodiscard]] Lines draw_crowd(std::uint64_t seed);
 [[nodiscard]] Scene draw_scene(std::uint64_t seed);
 
 }  // namespace godwit::rights

@@ -42,6 +42,19 @@ TEST(Bans, that_have_ended_hide_no_other) {
   EXPECT_FALSE(bans.find({"", "", "10.2.0.0"}, end));
 }
 
+TEST(Bans, of_a_client_hold_for_the_user_of_that_name_only_at_a_gateway) {
+  Bans bans;
+  bans.add(BanKind::kClient, "ann", kNever);
+  EXPECT_TRUE(bans.find({"$http/ann/1", "ann", ""}, Instant()));
+  EXPECT_FALSE(bans.find({"other", "ann", ""}, Instant()));
+}
+
+TEST(CertificateChain, keeps_its_thumbprint_apart_from_its_ids) {
+  EXPECT_EQ(ids_in("a:1 b:2 sha256=AA=="), "a:1 b:2");
+  EXPECT_EQ(thumbprint_in("a:1 b:2 sha256=AA=="), "AA==");
+  EXPECT_EQ(thumbprint_in("a:1"), "");
+}
+
 TEST(AddressRange, refuses_a_wrong_number) {
   for (const char* text : {"/8", "10.0.0.0/", "10.0.0.0/33", "10.0.0.0/08", "10.0.0.0/-1", "10/8",
                            "::/129", "::/1/1", "::/4294967296", "256.0.0.0", "::1%eth0", " ::1"}) {

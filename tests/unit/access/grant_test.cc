@@ -47,6 +47,44 @@ TEST(Grant, is_written_and_read_as_its_golden_bytes) {
   EXPECT_TRUE(Grant::decode("").empty());
 }
 
+TEST(Grant, with_conditions_and_a_binding_has_golden_bytes_too) {
+  std::string golden = "Afleet|Pacl|6a|c320|1#|c731|C1|";
+  std::ranges::replace(golden, '|', '\0');
+  const GrantTerms terms{
+      .authenticator = "fleet",
+      .rules = {{true, true, false, *parse_pattern("a"), {.qos = 0b011, .retain = 0b10}},
+                {false, false, true, *parse_pattern("#"), {.is_exact = true}}},
+      .rules_source = "acl",
+      .binds_client_id = true};
+  EXPECT_EQ(Grant::make(terms)->encoded(), golden);
+  const Grant read = Grant::decode(golden);
+  ASSERT_FALSE(read.is_unreadable());
+  EXPECT_TRUE(read->binds_client_id);
+  EXPECT_EQ(read->rules.at(0).conditions, terms.rules[0].conditions);
+  EXPECT_EQ(read->rules.at(1).conditions, terms.rules[1].conditions);
+}
+
+TEST(Grant, is_extended_by_whatever_an_older_node_cannot_read) {
+  GrantTerms plain{.authenticator = "fleet", .roles_source = "roles", .rules_source = "acl"};
+  for (int number = 0; number < 32; ++number) {
+    plain.roles.push_back(std::to_string(number));
+    plain.rules.push_back(every_term().rules[0]);
+  }
+  plain.authenticator.append(8'192 - Grant::make(plain)->encoded().size(), 'x');
+  EXPECT_FALSE(Grant::make(plain)->is_extended());
+  plain.authenticator += 'x';
+  EXPECT_TRUE(Grant::make(plain)->is_extended());
+  plain.authenticator.resize(1);
+  std::vector<GrantTerms> extended(4, plain);
+  extended[0].roles.emplace_back("more");
+  extended[1].rules.push_back(plain.rules[0]);
+  extended[2].rules[0].conditions.qos = 1;
+  extended[3].binds_client_id = true;
+  for (const GrantTerms& terms : extended) {
+    EXPECT_TRUE(Grant::make(terms)->is_extended());
+  }
+}
+
 TEST(Grant, with_an_unknown_or_cut_field_is_unreadable_and_keeps_its_bytes) {
   const std::string golden = golden_grant();
   for (const std::string& bytes :
@@ -62,10 +100,11 @@ TEST(Grant, takes_terms_up_to_its_bounds) {
   const std::size_t room = kGrantBytesMax - golden_grant().size();
   EXPECT_EQ(refusal_of([&](auto& terms) { terms.authenticator.append(room, 'x'); }), "");
   EXPECT_THAT(refusal_of([&](auto& terms) { terms.authenticator.append(room + 1, 'x'); }),
-              HasSubstr("8192 bytes"));
-  EXPECT_EQ(refusal_of([](auto& terms) { terms.roles.resize(32, "r"); }), "");
-  EXPECT_THAT(refusal_of([](auto& terms) { terms.roles.resize(33, "r"); }), HasSubstr("32"));
-  EXPECT_THAT(refusal_of([](auto& terms) { terms.rules.resize(33); }), HasSubstr("32"));
+              HasSubstr("16384 bytes"));
+  EXPECT_EQ(refusal_of([](auto& terms) { terms.roles.resize(256, "r"); }), "");
+  EXPECT_THAT(refusal_of([](auto& terms) { terms.roles.resize(257, "r"); }),
+              HasSubstr("256 roles"));
+  EXPECT_THAT(refusal_of([](auto& terms) { terms.rules.resize(129); }), HasSubstr("128 rules"));
   EXPECT_THAT(refusal_of([](auto& terms) { terms.attributes.resize(33); }), HasSubstr("32"));
 }
 

@@ -6,7 +6,9 @@
 #include <string>
 #include <vector>
 
+#include "broker/access/passwords/imported_hash.h"
 #include "broker/access/passwords/password_edit.h"
+#include "broker/mqtt/text/user_name.h"
 #include "tests/unit/access/mosquitto_hashes.h"
 
 namespace godwit::access {
@@ -177,6 +179,27 @@ TEST(PasswordEdit, keeps_comments_and_the_order) {
 // Otherwise the line with the space would let the user in again.
 TEST(PasswordEdit, removes_every_line_of_a_user) {
   EXPECT_EQ(without_user(" a:1\n# a:0\na:2\nb:3\n", "a"), "# a:0\nb:3\n");
+}
+
+TEST(UserName, ends_at_the_first_colon_unless_it_is_a_mac_address) {
+  for (const std::string user : {"ada", "ab", "00:1a:2B:3c:4D:5e", "00:11:22:33:44:55:66:77"}) {
+    EXPECT_TRUE(PasswordFile::valid_user_name(user)) << user;
+    for (const char* rest : {"", ":", ":abc", ":pass:word"}) {
+      EXPECT_EQ(mqtt::end_of_user_name(user + rest), user.size()) << user << rest;
+    }
+  }
+  for (const char* text : {"00:11:22:33:44", "00:11:22:33:44:5g", "00:11:22:33:44:555"}) {
+    EXPECT_EQ(mqtt::end_of_user_name(text), 2U) << text;
+  }
+}
+
+TEST(ExtendedHash, is_of_django_or_has_more_than_a_million_iterations) {
+  const std::string rest = "$c2FsdA==$" + std::string(43, 'A') + '=';
+  EXPECT_FALSE(is_extended_hash("$pbkdf2-sha256$1000000" + rest));
+  EXPECT_TRUE(is_extended_hash("$pbkdf2-sha256$1000001" + rest));
+  EXPECT_TRUE(is_extended_hash("pbkdf2_sha256$1000" + rest));
+  EXPECT_TRUE(ImportedHash::parse("pbkdf2_sha256$5000000" + rest));
+  EXPECT_FALSE(ImportedHash::parse("pbkdf2_sha256$5000001" + rest));
 }
 
 }  // namespace

@@ -2,8 +2,6 @@
 
 #include <gtest/gtest.h>
 
-#include <set>
-
 #include "tests/model/rights/real.h"
 #include "tests/model/rights/scene.h"
 
@@ -47,52 +45,6 @@ struct Asked {
 
 Asked ask(std::optional<Lines> file, Claims claims) {
   return Asked({"ann", "id", {.file = std::move(file)}, true, std::move(claims)});
-}
-
-// Maps every filter of up to three levels and a `#` to the positions of the topics that it matches.
-std::map<std::string, std::vector<std::size_t>> all_filters(const Topics& topics) {
-  std::map<Topic, std::size_t> positions;
-  std::set<Topic> filters;
-  for (Topic one : topics) {
-    positions.emplace(one, positions.size());
-    std::ranges::replace(one, std::string("z"), std::string("+"));
-    if (one.size() <= 3) {
-      filters.insert(one);
-    }
-    one.back() = '#';
-    filters.insert(one);
-  }
-  std::map<std::string, std::vector<std::size_t>> all;
-  for (const Topic& filter : filters) {
-    for (const Topic& topic : matching(filter, topics)) {
-      all[text_of(filter)].push_back(positions.at(topic));
-    }
-  }
-  return all;
-}
-
-TEST(PolicyWithGrants, says_of_every_small_topic_and_filter_what_the_model_says) {
-  const Topics topics = all_topics(3);
-  const auto filters = all_filters(topics);
-  for (std::uint64_t seed = 1; seed <= 300; ++seed) {
-    SCOPED_TRACE("seed " + std::to_string(seed));
-    const Standing standing = draw_scene(seed).standings[0];
-    const Asked asked(standing);
-    std::vector<bool> allowed;
-    for (const Topic& topic : topics) {
-      const bool may = standing.may_read(topic);
-      allowed.push_back(may);
-      ASSERT_EQ(asked.may_read(text_of(topic)), may) << text_of(topic);
-      const std::string why = asked.why(text_of(topic));
-      ASSERT_EQ(why.empty() ? !standing.rules.file : why.starts_with("allow"), may) << why;
-    }
-    for (const auto& [filter, positions] : filters) {
-      const auto count =
-          std::ranges::count_if(positions, [&](std::size_t at) -> bool { return allowed[at]; });
-      const Reach unless_none = count == std::ssize(positions) ? Reach::kAll : Reach::kSome;
-      ASSERT_EQ(asked.reach(filter), count == 0 ? Reach::kNone : unless_none) << filter;
-    }
-  }
 }
 
 TEST(PolicyWithGrants, a_dead_letter_needs_the_right_to_its_topic) {

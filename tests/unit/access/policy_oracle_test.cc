@@ -1,177 +1,143 @@
-// These tests compare a policy's answers for topics and filters with a slow, simple reading of its
-// lines.
-//
-// The tests use all small topics and filters. One word is in no rule and no name, and represents
-// every other word. The topics are one level longer than any rule, so all cases are covered.
+// These tests compare a policy's answers for all small topics and filters with the model in
+// tests/model/rights.
 
 #include <gtest/gtest.h>
 
-#include <cstdint>
-#include <memory>
+#include <algorithm>
 #include <random>
-#include <string>
-#include <vector>
+#include <set>
 
-#include "broker/access/rules/policy.h"
+#include "tests/model/rights/real.h"
+#include "tests/model/rights/scene.h"
 
-namespace godwit::access {
+namespace godwit::rights {
 namespace {
 
-constexpr int kRuleLevels = 3;
-
-struct Line {
-  bool allow;
-  std::string who;
-  std::string what;
-  std::string topics;
-
-  [[nodiscard]] std::string text() const {
-    return (allow ? "allow " : "deny ") + who + " " + what + " " + topics + "\n";
-  }
-};
-
-mqtt::TopicName name(std::string_view text) { return mqtt::TopicName::from_checked(text); }
-mqtt::TopicFilter filter(std::string_view text) { return mqtt::TopicFilter::from_checked(text); }
-
-void join(const std::vector<std::string>& words, int levels_left, const std::string& head,
-          std::vector<std::string>& all) {
-  for (const std::string& word : words) {
-    const std::string text = head + word;
-    if (!text.empty()) {
-      all.push_back(text);
+// Maps every filter of up to three levels and a `#` to the topics that it matches.
+std::map<Topic, Words> small_filters() {
+  const Topics topics = all_topics(3);
+  std::map<Topic, Words> all;
+  for (Topic one : topics) {
+    std::ranges::replace(one, std::string("z"), std::string("+"));
+    if (one.size() <= 3) {
+      all.try_emplace(one);
     }
-    if (levels_left > 1 && word != "#") {
-      join(words, levels_left - 1, text + "/", all);
+    one.back() = '#';
+    all.try_emplace(one);
+  }
+  for (auto& [filter, texts] : all) {
+    for (const Topic& topic : matching(filter, topics)) {
+      texts.push_back(text_of(topic));
     }
   }
-}
-
-std::vector<std::string> joins(const std::vector<std::string>& words, int levels_max) {
-  std::vector<std::string> all;
-  join(words, levels_max, "", all);
   return all;
 }
 
-// Returns the line's topics for this subject as text, or an empty text if they match nothing.
-std::string for_subject(const std::string& topics, const Subject& subject) {
-  std::string result;
-  mqtt::TopicLevels levels(topics);
-  std::string_view level;
-  bool first = true;
-  while (levels.next(level)) {
-    if (level == "%c" || level == "%u") {
-      level = level == "%c" ? subject.client_id : std::string_view(subject.principal.user_name);
-      if (level.empty() || level.find_first_of("/+#") != std::string_view::npos ||
-          (first && level[0] == '$')) {
-        return "";
-      }
+class Comparison {
+ public:
+  Comparison(const access::Policy& policy, const Standing& client)
+      : policy_(policy), client_(client) {}
+
+  void run(int qos, bool retain) {
+    SCOPED_TRACE(testing::Message()
+                 << "user " << client_.user << ", client " << client_.client_id << '\n'
+                 << text_of(client_.all_lines()));
+    for (const Topic& topic : topics_) {
+      ASSERT_NO_FATAL_FAILURE(compare_topic(topic, qos, retain)) << text_of(topic);
     }
-    result += first ? "" : "/";
-    result += level;
-    first = false;
-  }
-  return result;
-}
-
-bool concerns(const Line& line, const Subject& subject, Action action) {
-  const std::string user_name(subject.principal.user_name);
-  const bool who = line.who == "everyone" || (line.who == "anonymous" && user_name.empty()) ||
-                   (line.who == "authenticated" && !user_name.empty()) ||
-                   (!user_name.empty() && line.who == "user " + user_name) ||
-                   line.who == "client " + std::string(subject.client_id);
-  return who && (line.what == "any" ||
-                 line.what == (action == Action::kPublish ? "publish" : "subscribe"));
-}
-
-bool naive(const std::vector<Line>& lines, const Subject& subject, Action action,
-           std::string_view topic) {
-  for (const Line& line : lines) {
-    const std::string topics = for_subject(line.topics, subject);
-    if (concerns(line, subject, action) && !topics.empty() &&
-        mqtt::matches(filter(topics), name(topic))) {
-      return line.allow;
+    static const auto kFilters = small_filters();
+    for (const auto& one : kFilters) {
+      ASSERT_NO_FATAL_FAILURE(compare_filter(one.first, one.second, qos)) << text_of(one.first);
     }
   }
-  return false;
-}
 
-class PolicyOracle : public ::testing::TestWithParam<std::uint64_t> {
- protected:
-  const std::string& draw(const std::vector<std::string>& from) {
-    return from[random_() % from.size()];
-  }
-
-  std::vector<Line> draw_lines() {
-    static const std::vector<std::string> kWho = {"everyone",  "everyone", "authenticated",
-                                                  "anonymous", "user a",   "client b"};
-    static const std::vector<std::string> kWhat = {"any", "subscribe", "subscribe", "publish"};
-    static const std::vector<std::string> kTopics =
-        joins({"a", "b", "", "$x", "%c", "%u", "+", "+", "#", "#"}, kRuleLevels);
-    // Short filters are drawn often, because they overlap more.
-    static const std::vector<std::string> kShort = joins({"a", "%c", "+", "#"}, 2);
-    std::vector<Line> lines(random_() % 7);
-    for (Line& line : lines) {
-      line = {random_() % 2 == 0, draw(kWho), draw(kWhat), draw(random_() % 2 ? kTopics : kShort)};
+ private:
+  void compare_topic(Topic topic, int qos, bool retain) {
+    const std::string text = text_of(topic);
+    const auto name = mqtt::TopicName::from_checked(text);
+    const bool may = client_.may_read(topic);
+    ASSERT_EQ(policy_.authorize(subject_, access::Action::kSubscribe, name), may);
+    const auto rule = policy_.deciding_rule(subject_, access::Action::kSubscribe, name);
+    ASSERT_EQ(rule ? rule->starts_with("allow") : !client_.rules.file, may);
+    const auto request = access::Request::to_publish(static_cast<mqtt::Qos>(qos), retain);
+    ASSERT_EQ(policy_.authorize(subject_, request, name), client_.may_publish(topic, qos, retain));
+    // The filters cannot tell longer topics apart.
+    if (topic.size() > 3) {
+      topic.resize(3);
+      topic.emplace_back("z");
     }
-    return lines;
+    (may ? allowed_ : denied_).insert(text_of(topic));
   }
 
-  std::mt19937_64 random_{GetParam()};
+  void compare_filter(const Topic& levels, const Words& matched, int qos) const {
+    const auto meets = [&](const std::set<std::string>& some) {
+      return std::ranges::any_of(matched,
+                                 [&](const std::string& one) { return some.contains(one); });
+    };
+    const std::string text = text_of(levels);
+    const auto filter = mqtt::TopicFilter::from_checked(text);
+    const auto reach = static_cast<Reach>(policy_.authorize_filter(subject_, filter));
+    const Reach unless_none = meets(denied_) ? Reach::kSome : Reach::kAll;
+    ASSERT_EQ(reach, meets(allowed_) ? unless_none : Reach::kNone);
+    // It is left open whether `/+/#` covers `/#`.
+    if (reach != Reach::kNone && levels.size() <= 2 && !levels[0].empty()) {
+      access::FilterBudget budget;
+      ASSERT_EQ(policy_.admits(subject_, filter, static_cast<mqtt::Qos>(qos), budget),
+                client_.may_subscribe(levels, qos, matching(levels, topics_)));
+    }
+  }
+
+  const access::Policy& policy_;
+  const Standing& client_;
+  const access::Principal principal_ = principal_of(client_);
+  const access::Subject subject_{principal_, client_.client_id};
+  const Topics topics_ = all_topics(3, std::span(&client_, 1));
+  std::set<std::string> allowed_;
+  std::set<std::string> denied_;
 };
 
-TEST_P(PolicyOracle, says_of_every_small_topic_and_filter_what_the_lines_say) {
-  const std::vector<std::string> topics = joins({"a", "b", "", "$x", "z"}, kRuleLevels + 1);
-  const std::vector<std::string> filters = joins({"a", "b", "", "$x", "+", "#"}, kRuleLevels);
-  std::vector<std::vector<std::size_t>> matching(filters.size());
-  for (std::size_t f = 0; f < filters.size(); ++f) {
-    for (std::size_t t = 0; t < topics.size(); ++t) {
-      if (mqtt::matches(filter(filters[f]), name(topics[t]))) {
-        matching[f].push_back(t);
-      }
-    }
+TEST(PolicyOracle, says_of_every_small_topic_and_filter_what_the_model_says) {
+  for (std::uint64_t seed = 1; seed <= 400 && !HasFailure(); ++seed) {
+    SCOPED_TRACE(seed);
+    const Scene scene = draw_scene(seed);
+    const Standing& client = scene.standings[0];
+    Comparison(*policy_of(client.rules), client).run(scene.qos, seed % 2 == 0);
   }
-  const std::vector<std::string> user_names = {"", "a", "$x", "+"};
-  const std::vector<std::string> client_ids = {"a", "b", "$x", "a/b", "#"};
+}
 
-  for (int round = 0; round < 40; ++round) {
-    const std::vector<Line> lines = draw_lines();
-    std::string text;
-    for (const Line& line : lines) {
-      text += line.text();
-    }
-    const Principal principal{TenantId{}, draw(user_names)};
-    const Subject subject{principal, draw(client_ids)};
-    SCOPED_TRACE("seed " + std::to_string(GetParam()) + " user " +
-                 std::string(principal.user_name) + " client " + std::string(subject.client_id) +
-                 "\n" + text);
-    const auto policy = Policy::parse(text, "rules");
-    ASSERT_TRUE(policy.has_value());
-
-    std::vector<bool> allowed;
-    for (const std::string& topic : topics) {
-      allowed.push_back(naive(lines, subject, Action::kSubscribe, topic));
-      ASSERT_EQ((*policy)->authorize(subject, Action::kSubscribe, name(topic)), allowed.back())
-          << topic;
-      ASSERT_EQ((*policy)->authorize(subject, Action::kPublish, name(topic)),
-                naive(lines, subject, Action::kPublish, topic))
-          << topic;
-    }
-    for (std::size_t f = 0; f < filters.size(); ++f) {
-      bool any = false;
-      bool all = true;
-      for (const std::size_t t : matching[f]) {
-        any = any || allowed[t];
-        all = all && allowed[t];
+TEST(PolicyOracle, follows_stored_rules_and_leaves_earlier_policies_alone) {
+  constexpr std::size_t kNames = 40;
+  for (std::uint64_t seed = 1; seed <= 12 && !HasFailure(); ++seed) {
+    SCOPED_TRACE(seed);
+    std::mt19937_64 chance(seed);
+    const Lines crowd = draw_crowd(seed);
+    Standing client = draw_scene(seed).standings[0];
+    client.rules.stored.clear();
+    std::map<std::string, Line> stored;
+    std::vector<std::pair<std::shared_ptr<const access::Policy>, Standing>> editions;
+    editions.emplace_back(policy_of(client.rules), client);
+    for (const unsigned removed_of_four : {0U, 1U, 3U, 1U, 4U}) {
+      std::vector<access::StoredRule> changes(kNames);
+      for (access::StoredRule& change : changes) {
+        change.name = std::to_string(chance() % kNames);
+        stored.erase(change.name);
+        if (chance() % 4 >= removed_of_four) {
+          const Line& line = crowd[chance() % crowd.size()];
+          stored.emplace(change.name, line);
+          change.line = text_of(Lines{line});
+        }
       }
-      const FilterAccess expected = !any  ? FilterAccess::kNone
-                                    : all ? FilterAccess::kAll
-                                          : FilterAccess::kSome;
-      ASSERT_EQ((*policy)->authorize_filter(subject, filter(filters[f])), expected) << filters[f];
+      client.rules.stored.clear();
+      for (const auto& one : stored) {
+        client.rules.stored.push_back(one.second);
+      }
+      editions.emplace_back(editions.back().first->with_stored(changes), client);
+    }
+    for (const auto& [policy, standing] : editions) {
+      Comparison(*policy, standing).run(1, false);
     }
   }
 }
 
-INSTANTIATE_TEST_SUITE_P(Seeds, PolicyOracle, ::testing::Values(1, 2, 3, 4, 5, 6, 7, 8));
-
 }  // namespace
-}  // namespace godwit::access
+}  // namespace godwit::rights

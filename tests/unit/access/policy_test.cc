@@ -7,6 +7,9 @@
 #include <string>
 #include <vector>
 
+#include "broker/access/rules/filter_search.h"
+#include "broker/access/rules/rule_parser.h"
+
 namespace godwit::access {
 namespace {
 
@@ -262,11 +265,12 @@ TEST(Policy, usual_slips_are_named) {
                           HasSubstr("a comment begins with #")));
 }
 
-TEST(PolicyBehind, asks_the_first_rules_first_and_keeps_its_own_answer_for_the_rest) {
+TEST(PolicyWithStored, asks_the_first_rules_first_and_keeps_its_own_answer_for_the_rest) {
   const Subject ada{kAda, "a"};
-  const auto first = parsed("deny user ada publish a/b\nallow user ada publish c\n");
-  const auto of_file = parsed("allow everyone publish a/#\n")->behind(*first);
-  const auto of_none = Policy::allow_all()->behind(*first);
+  const std::vector<StoredRule> first{{"1", "deny user ada publish a/b"},
+                                      {"2", "allow user ada publish c"}};
+  const auto of_file = parsed("allow everyone publish a/#\n")->with_stored(first);
+  const auto of_none = Policy::allow_all()->with_stored(first);
   for (const auto& policy : {of_file, of_none}) {
     EXPECT_FALSE(may(*policy, ada, Action::kPublish, "a/b"));
     EXPECT_TRUE(may(*policy, ada, Action::kPublish, "a/c"));
@@ -277,6 +281,7 @@ TEST(PolicyBehind, asks_the_first_rules_first_and_keeps_its_own_answer_for_the_r
   EXPECT_FALSE(may(*of_file, ada, Action::kPublish, "d"));
   EXPECT_TRUE(may(*of_none, ada, Action::kPublish, "d"));
   EXPECT_FALSE(of_none->allows_all());
+  EXPECT_TRUE(of_none->with_stored({StoredRule{"1", ""}, StoredRule{"2", ""}})->allows_all());
 }
 
 TEST(DeadLetterRules, a_reader_needs_both_topics_and_only_a_connector_writes) {
@@ -300,6 +305,86 @@ TEST(DeadLetterRules, the_topics_are_like_any_others_where_letters_are_not_in_us
   EXPECT_TRUE(may(*policy, {kAda, "a"}, Action::kPublish, "$dead/a/b"));
   EXPECT_TRUE(may(*policy, {kAda, "a"}, Action::kSubscribe, "$dead/a/b"));
   EXPECT_FALSE(may(*policy, {kAda, "a"}, Action::kPublish, "$dead/b"));
+}
+
+TEST(Policy, a_name_with_a_slash_makes_a_deny_longer_than_any_pattern) {
+  const char* rules =
+      "deny everyone any %c\ndeny everyone any %c/+\ndeny everyone any %c/+/+\n"
+      "allow everyone any #\n";
+  EXPECT_FALSE(may_publish(rules, {kAda, "a/b"}, "a/b/1/2"));
+  EXPECT_TRUE(may_publish(rules, {kAda, "a/b"}, "a/b/1/2/3"));
+  EXPECT_EQ(access(rules, {kAda, "a/b"}, "a/b/#"), FilterAccess::kSome);
+}
+
+TEST(Policy, a_denied_filter_has_no_other_spelling_and_yields_to_an_earlier_allow) {
+  const auto policy =
+      parsed("allow user ada any +/#\ndeny everyone filter #\nallow everyone any #");
+  for (const char* text : {"#", "+/#", "$share/g/#"}) {
+    const auto filter = mqtt::TopicFilter::from_checked(text);
+    FilterBudget budget;
+    EXPECT_FALSE(policy->admits({kNobody, "c"}, filter, mqtt::Qos::kAtMostOnce, budget)) << text;
+    EXPECT_TRUE(policy->admits({kAda, "c"}, filter, mqtt::Qos::kAtMostOnce, budget)) << text;
+  }
+  EXPECT_EQ(rule_mistakes("allow everyone filter #").size(), 1U);
+}
+
+TEST(Policy, a_foreign_placeholder_is_doubted_and_counts_only_in_a_deny) {
+  EXPECT_FALSE(
+      may_publish("deny everyone any ${username}\nallow everyone any #", {kAda, "c"}, "ada"));
+  EXPECT_FALSE(may_publish("allow everyone any ${username}", {kAda, "c"}, "ada"));
+  for (const char* topics : {"${username}", "x-${clientid}", "%U", "a/*", "x%{a}", "\"eq a\""}) {
+    EXPECT_NE(doubt_about_rule(std::string("deny everyone any ") + topics), "") << topics;
+  }
+  EXPECT_EQ(doubt_about_rule("deny everyone any $SYS/%u/%{a}/#"), "");
+}
+
+std::string numbered_rules(std::string_view start, std::size_t count) {
+  std::string text;
+  for (std::size_t number = 0; number < count; ++number) {
+    text.append(start).append(std::to_string(number)).append("/#\n");
+  }
+  return text;
+}
+
+TEST(RuleCosts, a_topic_meets_few_of_ten_thousand_rules) {
+  const RuleSet rules(parse_rules(numbered_rules("allow user ada any d/+/m", 10'000), "").value());
+  for (const std::string_view topic : {"d/1/m0", "d/1/m9999/x", "d/1/other"}) {
+    const auto verdict =
+        rules.judge({kAda, "c"}, Action::kSubscribe, mqtt::TopicName::from_checked(topic));
+    EXPECT_EQ(verdict.is_allowed, topic != "d/1/other");
+    EXPECT_LE(verdict.comparisons, 20U) << topic;
+  }
+}
+
+// No index tells these denies apart, and each hides one allow.
+TEST(RuleCosts, a_filter_that_costs_too_much_is_judged_at_each_delivery) {
+  const auto with_pairs = [](std::size_t count) {
+    return access(numbered_rules("deny everyone any %u/", count) +
+                      numbered_rules("allow everyone any ada/", count),
+                  {kAda, "c"}, "#");
+  };
+  EXPECT_EQ(with_pairs(20), FilterAccess::kNone);
+  static_assert(1'000 * 1'000 / 2 > FilterBudget::kMax);
+  EXPECT_EQ(with_pairs(1'000), FilterAccess::kSome);
+}
+
+TEST(FilterBudget, ends_the_search_of_many_costly_filters_and_not_that_of_cheap_ones) {
+  std::string text;
+  for (int number = 0; number < 1'000; ++number) {
+    text += "allow everyone subscribe d/+/m" + std::to_string(number) + "/x\n";
+  }
+  const auto policy = parsed(text);
+  const auto last_of_many = [&](std::string_view filter) {
+    FilterBudget budget;
+    FilterAccess last{};
+    for (int count = 0; count < 10'000; ++count) {
+      last = policy->authorize_filter({kAda, "c"}, mqtt::TopicFilter::from_checked(filter), budget);
+    }
+    return last;
+  };
+  EXPECT_EQ(access(text, {kAda, "c"}, "d/1/+/y"), FilterAccess::kNone);
+  EXPECT_EQ(last_of_many("d/1/+/y"), FilterAccess::kSome);
+  EXPECT_EQ(last_of_many("d/1/m7/y"), FilterAccess::kNone);
 }
 
 }  // namespace

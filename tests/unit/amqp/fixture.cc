@@ -1,5 +1,7 @@
 #include "tests/unit/amqp/fixture.h"
 
+#include "broker/front/delivery/gateway_port.h"
+
 namespace godwit::amqp {
 
 Peer::Peer(testkit::FrontWorld& of, const Settings& settings, Counters& counters, const Login& how,
@@ -21,7 +23,7 @@ Peer::Peer(testkit::FrontWorld& of, const Settings& settings, Counters& counters
 }
 
 void Peer::open_mqtt(MqttId id) {
-  testkit::TestClient& client = world.open();
+  testkit::TestClient& client = world.open(0, false, front::PeerKind::kLocalClient);
   client.decodes = false;
   if (!login.certificate_name.empty()) {
     world.identify(client, {.address = {}, .certificate_name = login.certificate_name});
@@ -72,6 +74,24 @@ bool Peer::move_mqtt() {
   return false;
 }
 
+std::uint32_t Peer::rules_version() const { return world.front(0).gateway_port().rules_version(); }
+
+bool Peer::move_verdicts() {
+  if (!hears_broker || questions.empty()) {
+    return false;
+  }
+  const front::GatewayPort& port = world.front(0).gateway_port();
+  for (const auto& [id, topics] : std::exchange(questions, {})) {
+    if (!clients.contains(id) || !clients.at(id)->open()) {
+      continue;
+    }
+    if (const auto verdict = port.may_receive(clients.at(id)->connection_index(), topics)) {
+      server.receive_verdict(id, topics, *verdict, world.now());
+    }
+  }
+  return true;
+}
+
 AmqpTest::AmqpTest()
     : world({.policy = *access::Policy::parse("deny everyone any secret/#\nallow everyone any #\n",
                                               "rules")}) {}
@@ -85,8 +105,14 @@ void AmqpTest::run() {
       }
       has_moved = peer.move_amqp() || has_moved;
       has_moved = peer.move_mqtt() || has_moved;
+      has_moved = peer.move_verdicts() || has_moved;
     }
   }
+}
+
+void AmqpTest::set_rules(const std::string& lines) {
+  world.set_policy(*access::Policy::parse(lines + "\nallow everyone any #", "rules").value());
+  run();
 }
 
 void AmqpTest::wait(Duration duration) {

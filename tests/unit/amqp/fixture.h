@@ -34,10 +34,15 @@ struct Peer final : Port {
   void open_mqtt(MqttId id) override;
   void write_mqtt(MqttId id, ByteView bytes) override { clients.at(id)->push_raw(bytes); }
   void pause_mqtt(MqttId id, bool is_paused) override { paused[id] = is_paused; }
+  [[nodiscard]] std::uint32_t rules_version() const override;
+  void ask_rules(MqttId id, std::string_view topics) override {
+    questions.emplace_back(id, topics);
+  }
   void close_mqtt(MqttId id) override { clients.erase(id); }
   // These functions return whether they have moved anything.
   bool move_amqp();
   bool move_mqtt();
+  bool move_verdicts();
 
   testkit::FrontWorld& world;
   Login login;
@@ -46,6 +51,7 @@ struct Peer final : Port {
   pn_session_t* session = nullptr;
   std::map<MqttId, testkit::TestClient*> clients;
   std::map<MqttId, bool> paused;
+  std::vector<std::pair<MqttId, std::string>> questions;
   std::string heard;  // A raw client collects its input here.
   bool hears_broker = true;
 };
@@ -61,6 +67,8 @@ class AmqpTest : public testing::Test {
   AmqpTest();
 
   void run();
+  // Allows whatever these lines do not deny.
+  void set_rules(const std::string& lines);
   void wait(Duration duration);
   Peer& connect(const Login& login = {});
   Peer& connect_raw(std::string_view bytes);

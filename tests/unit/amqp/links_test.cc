@@ -175,6 +175,48 @@ TEST_F(AmqpTest, WhatAMemberReleasesOrDiesWithGoesToAnother) {
   EXPECT_EQ(accept_all(second), "zzzz");
 }
 
+TEST_F(AmqpTest, WhatWasReadAheadWaitsForTheVerdictOfNewRules) {
+  for (const char* name : {static_cast<const char*>(nullptr), "durable"}) {
+    Peer& peer = connect();
+    pn_link_t* link = receiver(peer, "a/+", 0, name);
+    publish("a/open", "1");
+    publish("a/shut", "xy");
+    publish("a/open", "2");
+    peer.hears_broker = false;
+    set_rules("deny everyone subscribe a/shut");
+    grant(link, 10);
+    EXPECT_EQ(accept_all(link), "");
+    peer.hears_broker = true;
+    EXPECT_EQ(accept_all(link), "12");
+    set_rules("");
+    publish("a/shut", "3");
+    EXPECT_EQ(accept_all(link), "3");
+    pn_link_close(link);
+  }
+}
+
+TEST_F(AmqpTest, AVerdictLastsOnlyUntilTheNextRules) {
+  pn_link_t* link = receiver(connect(), "a/+", 0);
+  publish("a/b", "12");
+  set_rules("deny everyone subscribe a/other");
+  grant(link, 1);
+  EXPECT_EQ(accept_all(link), "1");
+  set_rules("deny everyone subscribe a/b");
+  grant(link, 1);
+  EXPECT_EQ(accept_all(link), "");
+}
+
+TEST_F(AmqpTest, WhatAMemberMayNoLongerGetGoesToAnother) {
+  pn_link_t* first = receiver(connect({.mechanism = "PLAIN"}), "$share/g/a", 1);
+  publish("a", "xy");
+  EXPECT_EQ(accept_all(first), "x");
+  pn_link_t* second = receiver(connect(), "$share/g/a", 10);
+  set_rules("deny user ann subscribe a");
+  grant(first, 10);
+  EXPECT_EQ(accept_all(first), "");
+  EXPECT_EQ(accept_all(second), "y");
+}
+
 }  // namespace
 
 }  // namespace godwit::amqp

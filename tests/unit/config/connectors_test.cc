@@ -152,10 +152,13 @@ TEST_F(ConnectorOptions, two_bridges_may_not_share_a_remote_session) {
 
 TEST_F(ConnectorOptions, an_unreadable_file_is_found) {
   const LoadedConfig loaded = load(kThreeConnectors).value();
-  EXPECT_THAT(check_connector_files(loaded.config, loaded.origins).at(0).text,
+  EXPECT_THAT(check_connector_files(loaded.config, loaded.origins).problems.at(0).text,
               HasSubstr("g.toml:5: connector.password_file"));
   static_cast<void>(folder_.write("old.secret", "a"));
-  EXPECT_TRUE(check_connector_files(loaded.config, loaded.origins).empty());
+  EXPECT_TRUE(check_connector_files(loaded.config, loaded.origins).problems.empty());
+  static_cast<void>(folder_.write("old.secret", "a\n\n"));
+  EXPECT_THAT(check_connector_files(loaded.config, loaded.origins).doubts,
+              ElementsAre(AllOf(HasSubstr("old.secret"), HasSubstr("empty line"))));
 }
 
 TEST_F(ConnectorOptions, the_api_names_only_allowed_hosts) {

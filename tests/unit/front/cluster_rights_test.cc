@@ -4,11 +4,13 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <stdexcept>
 #include <string>
 #include <vector>
 
 #include "tests/testkit/broker_cluster.h"
 #include "tests/testkit/shorthand.h"
+#include "tests/unit/front/deployments.h"
 
 namespace godwit {
 namespace {
@@ -183,6 +185,59 @@ TEST_F(ClusterRightsByTopic, lost_by_one_member_leave_all_to_the_other) {
   publish(8);
   EXPECT_EQ(consume(alice), numbers(0, 8));
   EXPECT_TRUE(consume(bob).empty());
+}
+
+class RefusingPuback : public Deployed {
+ protected:
+  // Bob holds a message, loses his right and answers with 0x87. Returns how many Alice then gets.
+  std::size_t passed_on(front::PeerKind kind, const ConnectSpec& spec) {
+    start({});
+    TestClient& bob = connect_bob(kind, spec);
+    subscribe_to(bob, "$share/g/a/#");
+    publish(connect("publisher", {}), "a/1");
+    const mqtt::PacketId id = bob.find<mqtt::Publish>().packet_id;
+    TestClient& alice = connect("alice", spec);
+    subscribe_to(alice, "$share/g/a/#");
+    for (std::size_t place = 0; place < node_count(); ++place) {
+      node(place).set_policy(**access::Policy::parse(kPartForBob, "rules"));
+    }
+    pass();
+    send(bob, make_ack(PacketType::kPuback, id, mqtt::ReasonCode::kNotAuthorized));
+    pass(std::chrono::seconds(1));
+    EXPECT_TRUE(bob.open() && bob.take_publishes().empty());
+    return alice.take_publishes().size();
+  }
+
+  // A local client cannot move to the thread of its session.
+  TestClient& connect_bob(front::PeerKind kind, const ConnectSpec& spec) {
+    for (const std::size_t thread : {0U, 1U}) {
+      TestClient& bob = node(0).open(thread, false, kind);
+      if (answer_to(bob, "bob", spec).reason_code == mqtt::ReasonCode::kSuccess) {
+        return bob;
+      }
+    }
+    throw std::runtime_error("no thread takes Bob");
+  }
+};
+
+INSTANTIATE_TEST_SUITE_P(Deployments, RefusingPuback,
+                         testing::Values(Deployment::kStore, Deployment::kCluster),
+                         name_of_deployment);
+
+TEST_P(RefusingPuback, of_a_clean_local_client_returns_the_message) {
+  EXPECT_EQ(passed_on(front::PeerKind::kLocalClient, ConnectSpec()), 1U);
+}
+
+TEST_P(RefusingPuback, of_a_durable_local_client_returns_the_message) {
+  EXPECT_EQ(passed_on(front::PeerKind::kLocalClient, persistent_v5()), 1U);
+}
+
+TEST_P(RefusingPuback, of_a_clean_ordinary_client_ends_the_message) {
+  EXPECT_EQ(passed_on(front::PeerKind::kClient, ConnectSpec()), 0U);
+}
+
+TEST_P(RefusingPuback, of_a_durable_ordinary_client_ends_the_message) {
+  EXPECT_EQ(passed_on(front::PeerKind::kClient, persistent_v5()), 0U);
 }
 
 }  // namespace

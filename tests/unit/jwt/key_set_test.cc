@@ -84,13 +84,13 @@ TEST(KeySet, AProvidersSetIsBounded) {
 }
 
 TEST(KeySet, ASecretIsAsLongAsItsHashAndNoPublicKey) {
-  expect_error(read_secret_file(std::string(31, 's') + "\r\n"), "fewer than 32 bytes");
-  const Key key = read_secret_file(std::string(48, 's')).value().keys.at(0);
+  expect_error(read_secrets({std::string(31, 's')}), "fewer than 32 bytes");
+  const Key key = read_secrets({std::string(48, 's')}).value().keys.at(0);
   EXPECT_TRUE(key.serves("HS256") && key.serves("HS384"));
   EXPECT_FALSE(key.serves("HS512") || key.serves("RS256"));
   for (const std::string& text : {pem(), published("a"), std::string(kPublicKey),
                                   std::string(as_text(*from_base64(kPublicKey)))}) {
-    expect_error(read_secret_file(text), "belongs in key_file");
+    expect_error(read_secrets({text}), "belongs in key_file");
   }
 }
 

@@ -95,16 +95,26 @@ TEST(Claims, ARuleThatIsNotUnderstoodIsAnErrorThatQuotesNothing) {
   for (const char* text :
        {R"("SECRET")", R"(["SECRET"])", R"([["permission","action","topic"]])",
         R"([{"permission":"allow","action":"all"}])",
-        R"([{"permission":"allow","action":"all","topic":"a","qos":[0]}])",
-        R"([{"permission":"allow","action":"all","topic":"a","retain":false}])",
+        R"([{"permission":"allow","action":"all","topic":"a","qos":[3]}])",
+        R"([{"permission":"allow","action":"all","topic":"a","retain":"SECRET"}])",
         R"([{"permission":"SECRET","action":"all","topic":"a"}])",
         R"([{"permission":"deny","action":"SECRET","topic":"a"}])", R"({"SECRET":["a"]})",
-        R"({"pub":"SECRET"})", R"({"pub":[1]})", R"({"sub":["eq SECRET/#"]})",
+        R"({"pub":"SECRET"})", R"({"pub":[1]})", R"({"sub":["eq #/SECRET"]})",
         R"({"sub":["#/SECRET"]})", R"({"sub":["$share/SECRET/a"]})", R"({"sub":["${SECRET}"]})",
         R"({"sub":["SECRET-${clientid}"]})", R"({"sub":["${client_attrs.}"]})"}) {
     EXPECT_TRUE(rules_in(text).starts_with("acl ")) << text;
     EXPECT_EQ(rules_in(text).find("SECRET"), std::string::npos) << text;
   }
+}
+
+TEST(Claims, AnEntryMayHaveSeveralTopicsAndConditions) {
+  const char* text = R"([{"permission":"allow","action":"all","topics":["${$}x","eq a/#"],
+      "qos":[0,2],"retain":false}])";
+  EXPECT_EQ(rules_in(text), "allow PS $x;allow S a/#;");
+  access::GrantTerms terms;
+  ASSERT_TRUE(read_rules(json::parse(text), "acl", terms));
+  EXPECT_EQ(terms.rules.at(0).conditions, (access::Conditions{0b101, 0b01, false}));
+  EXPECT_TRUE(terms.rules.at(1).conditions.is_exact);
 }
 
 }  // namespace

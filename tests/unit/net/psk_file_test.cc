@@ -40,5 +40,20 @@ TEST(PskFile, names_the_wrong_line_and_never_its_key) {
   }
 }
 
+TEST(PskFile, doubts_joined_lines_and_quotes) {
+  std::vector<std::string> doubts;
+  ASSERT_TRUE(
+      parse_psk_file("one:00c0ffeetwo:11c0ffee\n"
+                     "three:00c0ffee # porchfour:11c0ffee\n"
+                     "\"five\":00c0ffee\n"
+                     "urn:imei:490154203237518:00112233445566778899aabbccddeeff # since 12:30\n",
+                     "keys", &doubts));
+  ASSERT_EQ(doubts.size(), 3U);
+  EXPECT_TRUE(doubts[0].starts_with("keys:1: two lines"));
+  EXPECT_TRUE(doubts[1].starts_with("keys:2: two lines"));
+  EXPECT_TRUE(doubts[2].starts_with("keys:3: the quotes"));
+  EXPECT_EQ((doubts[0] + doubts[1] + doubts[2]).find("c0"), std::string::npos);
+}
+
 }  // namespace
 }  // namespace godwit::net::test

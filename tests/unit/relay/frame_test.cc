@@ -19,6 +19,10 @@ TEST(RelayFrames, may_be_cut_anywhere) {
   Bytes bytes;
   encode({Kind::kData, PeerId{7}, ChannelId{9}, 0, as_bytes("hello")}, bytes);
   encode({Kind::kAlive}, bytes);
+  for (const Kind kind : {Kind::kAsk, Kind::kAllowed, Kind::kDenied}) {
+    encode({kind, PeerId{7}, ChannelId{9}, 0, as_bytes("a/b")}, bytes);
+  }
+  encode({Kind::kRules}, bytes);
   encode({Kind::kPeer, PeerId{8}}, bytes);
   for (std::size_t cut = 0; cut <= bytes.size(); ++cut) {
     FrameReader reader;

@@ -217,12 +217,37 @@ TEST_F(AmqpRelay, credit_for_a_socket_comes_as_its_client_reads) {
       [&] { return client.has_received() && got(Kind::kCredit, kSocket) > 7 * block.size(); }));
 }
 
+TEST_F(AmqpRelay, the_child_hears_of_new_rules_and_may_ask_them) {
+  const LoopClient client = enter();
+  log_in(kOne);
+  const auto policy = access::Policy::parse("allow everyone any a/#", "rules").value();
+  loop.thread(1).mailbox().post_always(net::FrontCall{
+      [policy](front::Front& its, front::Turn& turn) { its.set_policy(*policy, turn); }});
+  ASSERT_TRUE(until([&] { return heard.contains({Kind::kRules, PeerId{}, kSocket}); }));
+  say({Kind::kAsk, id, kTwo, 0, as_bytes("a")});  // It may have crossed a kClose.
+  const auto is_answered = [&](std::string_view topics, Kind verdict) {
+    const std::size_t before = got(verdict, kOne);
+    say({Kind::kAsk, id, kOne, 0, as_bytes(topics)});
+    return hears(verdict, kOne, before + topics.size());
+  };
+  for (const char* topics : {"a/b", "a/+", "$share/g/a/#"}) {
+    EXPECT_TRUE(is_answered(topics, Kind::kAllowed)) << topics;
+  }
+  for (const char* topics : {"b", "#", "a/#/b"}) {
+    EXPECT_TRUE(is_answered(topics, Kind::kDenied)) << topics;
+  }
+  EXPECT_EQ(kills, 0);
+}
+
 TEST_F(AmqpRelay, a_child_that_breaks_a_rule_is_replaced) {
-  for (Frame frame : {Frame{static_cast<Kind>(200)}, Frame{Kind::kStop}, Frame{Kind::kPeer},
-                      Frame{Kind::kOpen, {}, kOne}, Frame{Kind::kOpen, {}, kSocket},
-                      Frame{Kind::kCredit, {}, kSocket, 5}, Frame{Kind::kCredit, {}, kOne, 1'000},
-                      Frame{Kind::kData, {}, kOne, 0, block}, Frame{Kind::kCount, {}, kTwo, 1},
-                      Frame{Kind::kCount, {}, kOne, UINT32_MAX}}) {
+  for (Frame frame :
+       {Frame{static_cast<Kind>(200)}, Frame{Kind::kStop}, Frame{Kind::kPeer}, Frame{Kind::kRules},
+        Frame{Kind::kAllowed, {}, kOne}, Frame{Kind::kDenied, {}, kOne},
+        Frame{Kind::kAsk, {}, kOne}, Frame{Kind::kAsk, {}, kSocket, 0, as_bytes("t")},
+        Frame{Kind::kOpen, {}, kOne}, Frame{Kind::kOpen, {}, kSocket},
+        Frame{Kind::kCredit, {}, kSocket, 5}, Frame{Kind::kCredit, {}, kOne, 1'000},
+        Frame{Kind::kData, {}, kOne, 0, block}, Frame{Kind::kCount, {}, kTwo, 1},
+        Frame{Kind::kCount, {}, kOne, UINT32_MAX}}) {
     expect_violation([&] {
       frame.peer = id;
       say(frame);

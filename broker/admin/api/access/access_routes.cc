@@ -88,13 +88,19 @@ Outcome<Done> set_rule(const Call& call) {
       !allowed && access::Policy::parse(rule, "rule").value()->uses_grants()) {
     return fail(allowed.error());
   }
+  if (const auto allowed = call.require(membership::Feature::kFilterRules);
+      !allowed && parsed->front().conditions.is_exact) {
+    return fail(allowed.error());
+  }
+  const std::string doubt(access::doubt_about_rule(rule));
   const bool denies_users = std::ranges::any_of(*parsed, [](const access::Rule& one) {
     return !one.allow &&
            (one.who == access::Rule::Who::kUser || one.who == access::Rule::Who::kAuthenticated);
   });
   return store_record(
       call, kRuleRecord, call.text("name"), rule,
-      {"The rule is in force.", denies_users ? Ability::kUserNames : Ability::kNone});
+      {doubt.empty() ? "The rule is in force." : "The rule is in force. Warning: " + doubt + '.',
+       denies_users ? Ability::kUserNames : Ability::kNone});
 }
 
 Outcome<Done> remove_rule(const Call& call) {

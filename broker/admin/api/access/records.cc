@@ -10,7 +10,6 @@ namespace {
 
 constexpr std::size_t kStoredUsersMax = 2'000'000;
 constexpr std::size_t kStoredBansMax = 100'000;
-// A decision tries the rules one after the other, and a change compiles them all.
 constexpr std::size_t kStoredRulesMax = 10'000;
 // A node of version 0.2.0 copies all records at each change.
 constexpr std::size_t kReleasedRecordsMax = 10'000;

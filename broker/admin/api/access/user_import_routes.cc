@@ -5,10 +5,12 @@
 #include <set>
 
 #include "broker/access/lines.h"
+#include "broker/access/passwords/imported_hash.h"
 #include "broker/access/passwords/password_limits.h"
 #include "broker/access/passwords/password_line.h"
 #include "broker/admin/api/access/records.h"
 #include "broker/admin/api/access/user_end.h"
+#include "broker/mqtt/text/user_name.h"
 #include "broker/mqtt/text/utf8.h"
 
 namespace godwit::admin {
@@ -32,7 +34,7 @@ Outcome<std::vector<AccessRecord>> read_user_batch(std::string_view text) {
   std::set<std::string_view> names;
   access::Lines lines(text);
   for (std::string_view line; lines.next(line);) {
-    const std::string_view name = line.substr(0, line.find(':'));
+    const std::string_view name = line.substr(0, mqtt::end_of_user_name(line));
     const std::string_view hash = line.substr(std::min(name.size() + 1, line.size()));
     if (users.size() == access::kBatchUsersMax) {
       return problem(kInvalid, fmt::format("`users` has more than {} lines.", users.size()));
@@ -117,6 +119,10 @@ Outcome<ImportedUsers> import_users(const Call& call) {
   auto users = read_user_batch(call.text("users"));
   if (!users) {
     return fail(std::move(users.error()));
+  }
+  if (const auto allowed = call.require(membership::Feature::kExtendedHashes);
+      !allowed && std::ranges::any_of(*users, access::is_extended_hash, &AccessRecord::text)) {
+    return fail(allowed.error());
   }
   const std::shared_ptr<const AccessState> before = call.host().access();
   ImportedUsers batch = compare_user_batch(*before, *users);

@@ -50,9 +50,22 @@ Outcome<Page<UserFacts>> list_users(const Call& call) {
   return page;
 }
 
-// Returns true if every node says so of a user who has no record.
+// The user must have no record.
+auto ask_about_user(const Call& call, const std::string& name) {
+  return call.ask(RecordQuestion{StoredAccess::key_of(kUserRecord, name), "", name});
+}
+
+// A user who has left the password file may have connections, of which no shard knows.
+bool may_be_connected(const Call& call, const std::string& name) {
+  const auto gathered = ask_about_user(call, name);
+  return !gathered.missing.empty() || std::ranges::any_of(gathered.replies, [](const auto& one) {
+    return one.second.serves_user;
+  });
+}
+
+// Returns true if every node says so.
 bool is_in_no_file(const Call& call, const std::string& name) {
-  const auto gathered = call.ask(RecordQuestion{StoredAccess::key_of(kUserRecord, name), "", name});
+  const auto gathered = ask_about_user(call, name);
   return gathered.missing.empty() && std::ranges::all_of(gathered.replies, [](const auto& one) {
            return one.second.lacks_user;
          });
@@ -63,7 +76,9 @@ bool is_in_no_file(const Call& call, const std::string& name) {
 Outcome<Done> change_user(const Call& call, const std::string& name,
                           const std::optional<std::string>& hash, std::string message) {
   if (hash && !hash->empty() && !access::PasswordFile::valid_user_name(name)) {
-    return problem(kInvalid, "A user name has 1 to 256 bytes, without `:` and control characters.");
+    return problem(
+        kInvalid,
+        "A user name has 1 to 256 bytes, without `:` and control characters, or is a MAC address.");
   }
   if (call.host().access()->stored.users().find(name) == "") {
     if (auto ended = end_sessions_of(call, name); !ended) {
@@ -107,7 +122,7 @@ Outcome<Done> remove_user(const Call& call) {
   const std::shared_ptr<const AccessState> access = call.host().access();
   if (access->file_users->find(name) == nullptr && !access->stored.users().find(name)) {
     const auto is_left = has_sessions(call, name);
-    if (!is_left.value_or(false)) {
+    if (!is_left.value_or(false) && !may_be_connected(call, name)) {
       return is_left ? problem(kNotFound, "This node knows no user of this name.")
                      : fail(is_left.error());
     }

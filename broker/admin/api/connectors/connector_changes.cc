@@ -6,7 +6,7 @@
 
 #include "broker/admin/api/connectors/reservation.h"
 #include "broker/admin/api/connectors/survey.h"
-#include "broker/admin/api/masked_urls.h"
+#include "broker/admin/api/masked_options.h"
 #include "broker/admin/api/routes/lookup.h"
 #include "broker/admin/api/routes/publishing.h"
 #include "broker/mqtt/text/connector_names.h"
@@ -42,9 +42,10 @@ Outcome<std::string> prepare_definition(const Call& call) {
   if (control == nullptr) {
     return problem(kRefused, "This node runs no connectors.");
   }
-  if (has_masked_url(call.text("options"))) {
+  if (is_masked(call.text("options"))) {
     return problem(kInvalid,
-                   "Nothing is changed. *** hides a part of the url. Give the whole url, which a "
+                   "Nothing is changed. *** hides a part of the url, or the statement. Give the "
+                   "whole url and statement, which a "
                    "storage node shows to the role admin.");
   }
   auto definition = control->check(call.text("name"), call.text("options"));

@@ -3,7 +3,7 @@
 
 #include "broker/admin/api/connectors/connector_changes.h"
 #include "broker/admin/api/connectors/survey.h"
-#include "broker/admin/api/masked_urls.h"
+#include "broker/admin/api/masked_options.h"
 
 namespace godwit::admin {
 
@@ -65,7 +65,7 @@ Outcome<ConnectorDetails> show_connector(const Call& call) {
   ShardReader shards(call);
   ConnectorDetails details{describe_connector(call, shards, *seen)};
   if (call.who().role != Role::kAll) {
-    details.definition = definition_with_masked_url(details.definition);
+    details.definition = masked_definition(details.definition);
   }
   return details;
 }

@@ -62,12 +62,12 @@ void judge_publisher(const Call& call, const access::Policy& policy,
   const std::string publisher = call.text("publisher");
   const access::Subject subject{principal, publisher};
   const mqtt::TopicName topic = situation.message.topic;
-  situation.publisher_rights = describe_rights(policy, subject, access::Action::kPublish, topic);
+  const auto request = access::Request::to_publish(situation.message.qos, call.flag("retain"));
+  situation.publisher_rights = describe_rights(policy, subject, request, topic);
   situation.is_own_message = publisher == call.text("client_id");
   if ((call.has("publisher") || call.has("publisher_user")) &&
-      !policy.authorize(subject, access::Action::kPublish, topic)) {
-    situation.publisher_denied_by =
-        policy.deciding_rule(subject, access::Action::kPublish, topic).value_or("");
+      !policy.authorize(subject, request, topic)) {
+    situation.publisher_denied_by = policy.deciding_rule(subject, request, topic).value_or("");
   }
 }
 
@@ -140,25 +140,27 @@ constexpr Parameter kExpiryParameter{"expiry_seconds", Kind::kNumber,
 
 std::vector<Route> message_routes() {
   std::vector<Route> all;
-  all.push_back({.method = "POST",
-                 .path = "publish",
-                 .role = Role::kSteer,
-                 .command = "publish",
-                 .summary = "Publish a message, whatever the rules say",
-                 .parameters = {kTopicParameter,
-                                {.name = "payload", .help = "The payload", .is_private = true},
-                                {.name = "payload_base64",
-                                 .help = "The payload in Base64, instead of `payload`",
-                                 .is_private = true},
-                                {.name = "encoding",
-                                 .type = Kind::kChoice,
-                                 .help = "How the payload is written; else as text",
-                                 .choices = "text base64"},
-                                kQosParameter,
-                                kRetainParameter,
-                                kExpiryParameter},
-                 .handler = &kHandler<publish_one>,
-                 .reads_replicas = false});
+  all.push_back(
+      {.method = "POST",
+       .path = "publish",
+       .role = Role::kSteer,
+       .command = "publish",
+       .summary = "Publish a message, whatever the rules say",
+       .parameters =
+           {kTopicParameter,
+            {.name = "payload", .help = "The payload", .is_private = true, .takes_json = true},
+            {.name = "payload_base64",
+             .help = "The payload in Base64, instead of `payload`",
+             .is_private = true},
+            {.name = "encoding",
+             .type = Kind::kChoice,
+             .help = "How the payload is written; else as text",
+             .choices = "text base64"},
+            kQosParameter,
+            kRetainParameter,
+            kExpiryParameter},
+       .handler = &kHandler<publish_one>,
+       .reads_replicas = false});
   all.push_back({.method = "GET",
                  .path = "explain",
                  .command = "explain",

@@ -3,7 +3,7 @@
 #include "base/encoding/edge_ids.h"
 #include "broker/admin/api/call.h"
 #include "broker/admin/api/level_rise.h"
-#include "broker/admin/api/masked_urls.h"
+#include "broker/admin/api/masked_options.h"
 #include "broker/admin/api/shard_reader.h"
 #include "broker/admin/cluster_page.h"
 
@@ -106,9 +106,8 @@ Outcome<Configuration> show_configuration(const Call& call) {
     return problem(kUnavailable, "There is no answer." + sentences_about(gathered.missing));
   }
   const auto& [node, reply] = gathered.replies.front();
-  return Configuration{node, call.who().role == Role::kAll
-                                 ? reply.toml
-                                 : configuration_with_masked_urls(reply.toml)};
+  return Configuration{
+      node, call.who().role == Role::kAll ? reply.toml : masked_configuration(reply.toml)};
 }
 
 Outcome<Page<NodeReload>> reload_nodes(const Call& call) {

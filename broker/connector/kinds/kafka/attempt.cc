@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include "base/os/user_file.h"
 #include "broker/connector/kinds/kafka/consumer.h"
 #include "broker/connector/kinds/kafka/producer.h"
 
@@ -58,12 +59,17 @@ Outcome carry(Client& out, Client& in, const connector::Field& key, connector::P
 
 }  // namespace
 
-Outcome attempt(const connector::Definition& definition, connector::Port& port) {
+Outcome attempt(const connector::Definition& definition, const outbound::Credentials& credentials,
+                connector::Port& port) {
   const auto key = connector::parse_field(definition.key);
   if (!key) {
     return fail(Fault{"key " + key.error().text, true});
   }
-  const auto settings = common_settings(definition, port);
+  const auto chain = os::MemoryFile::make(credentials.tls.certificate);
+  if (!chain) {
+    return fail(Fault{chain.error().text});
+  }
+  const auto settings = common_settings(definition, credentials, chain->path());
   if (!settings) {
     return fail(settings.error());
   }

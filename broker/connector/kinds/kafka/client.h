@@ -16,7 +16,7 @@
 
 namespace godwit::kafka {
 
-using connector::Fault;
+using outbound::Fault;
 using Outcome = Result<void, Fault>;
 template <class T>
 using Owned = std::unique_ptr<T, void (*)(T*)>;

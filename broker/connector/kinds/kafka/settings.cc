@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "broker/connector/url.h"
+#include "broker/outbound/url.h"
 
 namespace godwit::kafka {
 namespace {
@@ -21,14 +21,15 @@ constexpr int kFetchedRecordsMax = 50'000;
 
 }  // namespace
 
-Result<Settings, connector::Fault> common_settings(const connector::Definition& definition,
-                                                   connector::Port& port) {
-  const auto endpoints = connector::parse_endpoints(definition.servers);
+Result<Settings, outbound::Fault> common_settings(const connector::Definition& definition,
+                                                  const outbound::Credentials& credentials,
+                                                  const std::string& chain_file) {
+  const auto endpoints = outbound::parse_endpoints(definition.servers);
   if (!endpoints) {
-    return fail(connector::Fault{"servers " + endpoints.error().text, true});
+    return fail(outbound::Fault{"servers " + endpoints.error().text, true});
   }
   std::string servers;
-  for (const connector::Endpoint& endpoint : *endpoints) {
+  for (const outbound::Endpoint& endpoint : *endpoints) {
     servers.append(servers.empty() ? "" : ",").append(endpoint.text());
   }
   const std::string transport = definition.tls ? "ssl" : "plaintext";
@@ -46,24 +47,16 @@ Result<Settings, connector::Fault> common_settings(const connector::Definition& 
       {"log_level", "4"},  // Warnings and worse.
   };
   if (!definition.user.empty()) {
-    settings.insert(
-        {{"sasl.mechanism", definition.sasl_mechanism}, {"sasl.username", definition.user}});
+    settings.insert({{"sasl.mechanism", definition.sasl_mechanism},
+                     {"sasl.username", definition.user},
+                     {"sasl.password", credentials.password}});
   }
-  for (const auto& [name, path] : {std::pair{"sasl.password", &definition.password_file},
-                                   std::pair{"ssl.ca.pem", &definition.ca_file},
-                                   std::pair{"ssl.certificate.pem", &definition.certificate_file},
-                                   std::pair{"ssl.key.pem", &definition.key_file}}) {
-    if (!path->empty()) {
-      auto text = port.secret(*path);
-      if (!text) {
-        return fail(text.error());
-      }
-      settings.emplace(name, std::move(*text));
+  for (const auto& [name, text] : {std::pair{"ssl.ca.pem", &credentials.tls.authorities},
+                                   std::pair{"ssl.certificate.location", &chain_file},
+                                   std::pair{"ssl.key.pem", &credentials.tls.key}}) {
+    if (!text->empty()) {
+      settings.emplace(name, *text);
     }
-  }
-  // Only from a file does librdkafka 2.0 take a whole chain. The port has just accepted the file.
-  if (settings.erase("ssl.certificate.pem") != 0) {
-    settings.emplace("ssl.certificate.location", definition.certificate_file);
   }
   return settings;
 }

@@ -48,9 +48,10 @@ End carry_in_best_version(const Remote& remote, connector::Port& port) {
 
 }  // namespace
 
-Result<void, connector::Fault> attempt(const connector::Definition& definition,
-                                       connector::Port& port) {
-  const auto remote = Remote::from(definition, port);
+Result<void, outbound::Fault> attempt(const connector::Definition& definition,
+                                      const outbound::Credentials& credentials,
+                                      connector::Port& port) {
+  const auto remote = Remote::from(definition, credentials, port);
   if (!remote) {
     return fail(remote.error());
   }

@@ -5,7 +5,8 @@
 
 namespace godwit::bridge {
 
-[[nodiscard]] Result<void, connector::Fault> attempt(const connector::Definition& definition,
-                                                     connector::Port& port);
+[[nodiscard]] Result<void, outbound::Fault> attempt(const connector::Definition& definition,
+                                                    const outbound::Credentials& credentials,
+                                                    connector::Port& port);
 
 }  // namespace godwit::bridge

@@ -10,7 +10,7 @@
 
 namespace godwit::bridge {
 
-using connector::Fault;
+using outbound::Fault;
 
 namespace {
 

@@ -23,7 +23,7 @@ struct End {
     kInquiry,       // Outbound needs another connection.
   };
   Kind kind = Kind::kDone;
-  connector::Fault fault = {};
+  outbound::Fault fault = {};
 
   [[nodiscard]] bool doubts_version() const {
     return kind == Kind::kOtherVersion || kind == Kind::kNoConnack;
@@ -48,7 +48,7 @@ class Connection final : private client::ClientEvents {
   void flush();
   void turn(Instant until);
   // The first fault counts.
-  void give_up(std::optional<connector::Fault> fault, End::Kind kind = End::Kind::kFault);
+  void give_up(std::optional<outbound::Fault> fault, End::Kind kind = End::Kind::kFault);
   void check_offer();
   void check_session(bool is_present);
 

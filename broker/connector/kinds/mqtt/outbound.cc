@@ -91,8 +91,8 @@ bool Outbound::keeps_retain(const client::ServerOffer& offer) {
   return definition_.retain && offer.retain_available;
 }
 
-std::optional<connector::Fault> Outbound::answered(mqtt::PacketId id, mqtt::ReasonCode code,
-                                                   Instant now) {
+std::optional<outbound::Fault> Outbound::answered(mqtt::PacketId id, mqtt::ReasonCode code,
+                                                  Instant now) {
   const auto found = std::ranges::find(flights_, id, &Flight::id);
   CHECK(found != flights_.end());
   const Outgoing& message = *found->message;
@@ -117,7 +117,7 @@ std::optional<connector::Fault> Outbound::answered(mqtt::PacketId id, mqtt::Reas
   return std::nullopt;
 }
 
-bool Outbound::ended(Cause cause, connector::Fault& fault) {
+bool Outbound::ended(Cause cause, outbound::Fault& fault) {
   if (flights_.size() != 1 || cause == Cause::kOutage || cause == Cause::kSettings) {
     return false;
   }
@@ -155,7 +155,7 @@ Instant Outbound::deadline() const {
   return add_saturating(waits_since_, std::chrono::seconds(definition_.timeout_seconds));
 }
 
-connector::Fault Outbound::overdue() const {
+outbound::Fault Outbound::overdue() const {
   if (flights_.empty()) {
     return {"every message ends the connection, so all of them wait"};
   }

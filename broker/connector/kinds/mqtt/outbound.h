@@ -29,14 +29,14 @@ class Outbound {
   // Returns true if it has stopped only because the client's output is full.
   [[nodiscard]] bool send(client::Client& client, Instant now);
   // After a fault no further answer may be passed in, so that the next attempt keeps the order.
-  [[nodiscard]] std::optional<connector::Fault> answered(mqtt::PacketId id, mqtt::ReasonCode code,
-                                                         Instant now);
+  [[nodiscard]] std::optional<outbound::Fault> answered(mqtt::PacketId id, mqtt::ReasonCode code,
+                                                        Instant now);
   // Returns true if an inquiry needs a new connection. Otherwise the attempt ends with `fault`.
-  [[nodiscard]] bool ended(Cause cause, connector::Fault& fault);
+  [[nodiscard]] bool ended(Cause cause, outbound::Fault& fault);
 
   [[nodiscard]] Instant deadline() const;
   [[nodiscard]] std::size_t in_flight() const { return flights_.size(); }
-  [[nodiscard]] connector::Fault overdue() const;
+  [[nodiscard]] outbound::Fault overdue() const;
 
  private:
   static constexpr std::uint32_t kEndsMax = 3;

@@ -51,14 +51,14 @@ Cause cause_of(const client::Ending& ending) {
   return ending.by == EndedBy::kNetwork ? Cause::kUnknown : Cause::kOutage;
 }
 
-connector::Fault fault_of(std::string_view deed, ReasonCode reason, std::string_view detail) {
+outbound::Fault fault_of(std::string_view deed, ReasonCode reason, std::string_view detail) {
   return {
       fmt::format("the remote broker {}: {} (0x{:02X}){}{}", deed, mqtt::reason_code_name(reason),
                   static_cast<unsigned>(reason), detail.empty() ? "" : ", ", detail),
       cause_of(reason) == Cause::kSettings};
 }
 
-connector::Fault fault_of(const client::Ending& ending, std::string_view loss) {
+outbound::Fault fault_of(const client::Ending& ending, std::string_view loss) {
   switch (ending.by) {
     case EndedBy::kServer:
       return fault_of("has ended the connection", ending.reason, ending.text);

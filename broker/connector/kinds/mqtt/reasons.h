@@ -21,9 +21,9 @@ enum class Cause : std::uint8_t {
 [[nodiscard]] Cause cause_of(const client::Ending& ending);
 
 // `deed` follows "the remote broker", and `detail` is that broker's own text.
-[[nodiscard]] connector::Fault fault_of(std::string_view deed, mqtt::ReasonCode reason,
-                                        std::string_view detail = {});
+[[nodiscard]] outbound::Fault fault_of(std::string_view deed, mqtt::ReasonCode reason,
+                                       std::string_view detail = {});
 // `loss` is the error of the socket or of a layer.
-[[nodiscard]] connector::Fault fault_of(const client::Ending& ending, std::string_view loss);
+[[nodiscard]] outbound::Fault fault_of(const client::Ending& ending, std::string_view loss);
 
 }  // namespace godwit::bridge

@@ -7,44 +7,14 @@
 
 #include "broker/client/send_window.h"
 #include "broker/connector/kinds/mqtt/via.h"
-#include "broker/connector/url.h"
+#include "broker/outbound/reader/files.h"
+#include "broker/outbound/url.h"
 
 namespace godwit::bridge {
 namespace {
 
 using connector::Definition;
-using connector::Fault;
-
-Result<std::shared_ptr<const net::TlsContext>, Fault> tls_of(const Definition& definition,
-                                                             const std::string& host,
-                                                             connector::Port& port) {
-  net::TlsText ca{.pem = {}, .name = definition.ca_file};
-  net::TlsText chain{.pem = {}, .name = definition.certificate_file};
-  net::TlsText key{.pem = {}, .name = definition.key_file};
-  for (net::TlsText* file : {&ca, &chain, &key}) {
-    if (!file->name.empty()) {
-      const auto text = port.secret(file->name);
-      if (!text) {
-        return fail(text.error());
-      }
-      file->pem = *text + '\n';
-    }
-  }
-  net::TlsClientSettings settings;
-  settings.host = host;
-  settings.application_protocol = definition.alpn;
-  if (!ca.name.empty()) {
-    settings.ca = std::move(ca);
-  }
-  if (!chain.name.empty()) {
-    settings.certificate = net::TlsCertificate{std::move(chain), std::move(key), {}};
-  }
-  auto context = net::TlsContext::client(settings);
-  if (!context) {
-    return fail(Fault{context.error().front().text, true});
-  }
-  return *std::move(context);
-}
+using outbound::Fault;
 
 client::ClientSettings settings_without_login(const Definition& definition,
                                               const connector::Port& port) {
@@ -75,8 +45,10 @@ client::ClientSettings settings_without_login(const Definition& definition,
 
 }  // namespace
 
-Result<Remote, Fault> Remote::from(const Definition& definition, connector::Port& port) {
-  const auto url = connector::parse_url(definition.url);
+Result<Remote, Fault> Remote::from(const Definition& definition,
+                                   const outbound::Credentials& credentials,
+                                   const connector::Port& port) {
+  const auto url = outbound::parse_url(definition.url);
   if (!url) {
     return fail(Fault{"the url " + url.error().text, true});
   }
@@ -85,7 +57,7 @@ Result<Remote, Fault> Remote::from(const Definition& definition, connector::Port
                 .layers = {},
                 .settings = settings_without_login(definition, port)};
   if (url->scheme == "mqtts" || url->scheme == "wss") {
-    auto tls = tls_of(definition, url->endpoint.host, port);
+    auto tls = reader::context_of(credentials.tls, url->endpoint.host, definition.alpn);
     if (!tls) {
       return fail(tls.error());
     }
@@ -99,11 +71,7 @@ Result<Remote, Fault> Remote::from(const Definition& definition, connector::Port
     remote.settings.user_name = user;
   }
   if (!definition.password_file.empty()) {
-    auto password = port.secret(definition.password_file);
-    if (!password) {
-      return fail(password.error());
-    }
-    remote.settings.password = *std::move(password);
+    remote.settings.password = credentials.password;
   }
   if (const auto checked = client::check(remote.settings); !checked) {
     return fail(Fault{checked.error().text, true});

@@ -1,5 +1,4 @@
-// A Remote says how to reach the other broker. Each attempt makes one, and so reads the files of
-// the definition again. Thread: the connector's.
+// A Remote says how to reach the other broker. Each attempt makes one. Thread: the connector's.
 #pragma once
 
 #include "broker/client/settings.h"
@@ -10,8 +9,9 @@
 namespace godwit::bridge {
 
 struct Remote {
-  [[nodiscard]] static Result<Remote, connector::Fault> from(
-      const connector::Definition& definition, connector::Port& port);
+  [[nodiscard]] static Result<Remote, outbound::Fault> from(
+      const connector::Definition& definition, const outbound::Credentials& credentials,
+      const connector::Port& port);
 
   // The result passes client::check.
   [[nodiscard]] client::ClientSettings settings_for(mqtt::ProtocolVersion version) const;

@@ -62,7 +62,7 @@ Subscriptions::Subscriptions(const connector::Definition& definition, connector:
 }
 
 // Each filter has a packet of its own, for its identifier. Some brokers take only eight in one.
-std::optional<connector::Fault> Subscriptions::send(client::Client& client, Instant now) {
+std::optional<outbound::Fault> Subscriptions::send(client::Client& client, Instant now) {
   for (; sent_ < filters_.size() && asked_.size() < kAskedMax; ++sent_) {
     mqtt::FilterRequest request{TopicFilter::from_checked(filters_[sent_]),
                                 {.qos = mqtt::Qos::kAtLeastOnce}};
@@ -75,9 +75,9 @@ std::optional<connector::Fault> Subscriptions::send(client::Client& client, Inst
     }
     const auto id = client.subscribe({&request, 1}, shape, now);
     if (!id) {
-      return connector::Fault{fmt::format("cannot subscribe to {}: {}", filters_[sent_],
-                                          client::request_error_text(id.error())),
-                              true};
+      return outbound::Fault{fmt::format("cannot subscribe to {}: {}", filters_[sent_],
+                                         client::request_error_text(id.error())),
+                             true};
     }
     asked_.emplace(id->value(), sent_);
   }
@@ -91,7 +91,7 @@ std::optional<connector::Fault> Subscriptions::send(client::Client& client, Inst
   return std::nullopt;
 }
 
-std::optional<connector::Fault> Subscriptions::answered(mqtt::PacketId id, mqtt::ReasonCode code) {
+std::optional<outbound::Fault> Subscriptions::answered(mqtt::PacketId id, mqtt::ReasonCode code) {
   const std::string& filter = filters_[asked_.at(id.value())];
   if (mqtt::is_error(code)) {
     return fault_of("refuses the filter " + filter, code);

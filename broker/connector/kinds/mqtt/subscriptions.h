@@ -25,8 +25,8 @@ class Subscriptions {
  public:
   Subscriptions(const connector::Definition& definition, connector::Port& port, bool is_v5);
 
-  [[nodiscard]] std::optional<connector::Fault> send(client::Client& client, Instant now);
-  [[nodiscard]] std::optional<connector::Fault> answered(mqtt::PacketId id, mqtt::ReasonCode code);
+  [[nodiscard]] std::optional<outbound::Fault> send(client::Client& client, Instant now);
+  [[nodiscard]] std::optional<outbound::Fault> answered(mqtt::PacketId id, mqtt::ReasonCode code);
   [[nodiscard]] bool are_granted() const { return sent_ == filters_.size() && asked_.empty(); }
 
   // Says whether the definition asks for this message, and notes an old filter that brought it.

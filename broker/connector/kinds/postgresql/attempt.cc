@@ -12,8 +12,8 @@
 namespace godwit::postgresql {
 namespace {
 
-using connector::Fault;
 using connector::Outgoing;
+using outbound::Fault;
 
 constexpr std::size_t kDefaultBatchMessages = 500;
 // A batch ends with the message that brings its topics and payloads to this size.
@@ -21,17 +21,21 @@ constexpr std::size_t kBatchBytesMax = std::size_t{4} << 20U;
 constexpr std::size_t kAnswerBytesMax = std::size_t{8} << 20U;
 
 // The timeouts free what a dead owner holds, even if no other owner follows.
-constexpr const char* kSetUpSession = R"(
-select set_config('synchronous_commit', case current_setting('synchronous_commit')
-                  when 'remote_apply' then 'remote_apply' else 'on' end, false),
-  set_config('statement_timeout', $1, false),
-  set_config('idle_in_transaction_session_timeout', $1, false),
-  set_config('tcp_keepalives_idle', '30', false), set_config('tcp_keepalives_interval', '10', false),
-  set_config('tcp_keepalives_count', '3', false))";
+pq::SessionSettings session_settings(std::uint32_t timeout_seconds) {
+  const std::string timeout = fmt::format("'{}s'", timeout_seconds);
+  return {{"synchronous_commit",
+           "case current_setting('synchronous_commit') when 'remote_apply' then 'remote_apply' "
+           "else 'on' end"},
+          {"statement_timeout", timeout},
+          {"idle_in_transaction_session_timeout", timeout},
+          {"tcp_keepalives_idle", "'30'"},
+          {"tcp_keepalives_interval", "'10'"},
+          {"tcp_keepalives_count", "'3'"}};
+}
 
 class Writer {
  public:
-  Writer(const connector::Definition& definition, Connection& connection, connector::Port& port)
+  Writer(const connector::Definition& definition, pq::Connection& connection, connector::Port& port)
       : connection_(connection),
         port_(port),
         positions_(definition.name, connection, port),
@@ -59,12 +63,8 @@ class Writer {
 
  private:
   Result<void, Fault> start() {
-    if (auto opened = connection_.open(); !opened) {
+    if (auto opened = connection_.open(session_settings(timeout_seconds_)); !opened) {
       return opened;
-    }
-    connection_.query(kSetUpSession, {std::to_string(timeout_seconds_) + "s"});
-    if (auto reply = connection_.demand("set up the session"); !reply) {
-      return fail(reply.error());
     }
     const auto position = positions_.take_over();
     if (!position) {
@@ -121,12 +121,15 @@ class Writer {
     }
     const Instant slow = port_.now() + Duration(std::chrono::seconds(timeout_seconds_)) / 4;
     connection_.query("begin");
+    connection_.apply_settings();
     positions_.move(position_, next);
+    const std::size_t commands_before_rows = connection_.commands();
     statement_.execute(batch);
     connection_.query("commit");
     const auto reply = connection_.exchange();
     if (reply && reply->error) {
-      return recover(batch, *reply);
+      return reply->succeeded < commands_before_rows ? fail(Positions::fault_of(*reply->error))
+                                                     : recover(batch, *reply);
     }
     for (const Outgoing* message : batch) {
       // If the outcome is unknown, no position will tell whether QoS 0 was written.
@@ -145,11 +148,7 @@ class Writer {
     return {};
   }
 
-  Result<void, Fault> recover(Batch batch, const Reply& reply) {
-    constexpr std::size_t kCommandsBeforeRows = 2;
-    if (reply.succeeded < kCommandsBeforeRows) {
-      return fail(Positions::fault_of(*reply.error));
-    }
+  Result<void, Fault> recover(Batch batch, const pq::Reply& reply) {
     if (!reply.error->is_about_message()) {
       return fail(reply.error->without_data());
     }
@@ -177,7 +176,7 @@ class Writer {
     }
   }
 
-  Connection& connection_;
+  pq::Connection& connection_;
   connector::Port& port_;
   Positions positions_;
   Statement statement_;
@@ -191,7 +190,7 @@ class Writer {
   bool is_ready_ = false;
 };
 
-class PortWaiter final : public Waiter {
+class PortWaiter final : public pq::Waiter {
  public:
   explicit PortWaiter(connector::Port& port) : port_(port) {}
   bool wait(Instant until, std::span<pollfd> others) override { return port_.wait(until, others); }
@@ -201,40 +200,37 @@ class PortWaiter final : public Waiter {
   connector::Port& port_;
 };
 
-Result<Target, Fault> target_of(const connector::Definition& definition, connector::Port& port) {
-  auto url = connector::parse_url(definition.url);
+Result<pq::Target, Fault> target_of(const connector::Definition& definition,
+                                    const outbound::Credentials& credentials,
+                                    const connector::Port& port) {
+  auto url = outbound::parse_url(definition.url);
   if (!url) {
     return fail(Fault{"url " + url.error().text, true});
   }
   if (!definition.user.empty()) {
     url->user = definition.user;
   }
-  auto password = definition.password_file.empty() ? Result<std::string, Fault>()
-                                                   : port.secret(definition.password_file);
-  if (!password) {
-    return fail(password.error());
-  }
-  return Target{.url = std::move(*url),
-                .password = std::move(*password),
-                .ca_file = definition.ca_file,
-                .certificate_file = definition.certificate_file,
-                .key_file = definition.key_file,
-                // By this name the next owner finds the session. The server keeps 63 bytes of it.
-                .application_name = fmt::format(
-                    "godwit {} {:.39}", port.is_trial() ? "test" : port.life(), definition.name),
-                .timeout_seconds = definition.timeout_seconds,
-                .answer_bytes_max = kAnswerBytesMax};
+  return pq::Target{
+      .url = std::move(*url),
+      .password = credentials.password,
+      .tls = credentials.tls,
+      // By this name the next owner finds the session. The server keeps 63 bytes of it.
+      .application_name =
+          fmt::format("godwit {} {:.39}", port.is_trial() ? "test" : port.life(), definition.name),
+      .timeout_seconds = definition.timeout_seconds,
+      .answer_bytes_max = kAnswerBytesMax};
 }
 
 }  // namespace
 
-Result<void, Fault> attempt(const connector::Definition& definition, connector::Port& port) {
-  const auto target = target_of(definition, port);
+Result<void, Fault> attempt(const connector::Definition& definition,
+                            const outbound::Credentials& credentials, connector::Port& port) {
+  const auto target = target_of(definition, credentials, port);
   if (!target) {
     return fail(target.error());
   }
   PortWaiter waiter(port);
-  Connection connection(*target, waiter);
+  pq::Connection connection(*target, waiter);
   Fault fault = Writer(definition, connection, port).run();
   if (connection.is_stopped()) {
     return {};

@@ -7,7 +7,8 @@
 namespace godwit::postgresql {
 
 // This is a connector::Attempt.
-Result<void, connector::Fault> attempt(const connector::Definition& definition,
-                                       connector::Port& port);
+Result<void, outbound::Fault> attempt(const connector::Definition& definition,
+                                      const outbound::Credentials& credentials,
+                                      connector::Port& port);
 
 }  // namespace godwit::postgresql

@@ -6,13 +6,15 @@
 namespace godwit::postgresql {
 namespace {
 
-using connector::Fault;
+using outbound::Fault;
 
-// No timeout of the server ends a session that waits for the rest of a pipeline.
+// No timeout of the server ends a session that waits for the rest of a pipeline. Behind a pooler
+// ($2), another client may inherit the name, so the session must also hold a lock on the positions.
 constexpr const char* kEndEarlierOwners = R"(
 select pg_terminate_backend(pid) from pg_stat_activity
-where application_name = current_setting('application_name') and pid <> pg_backend_pid()
-  and usename = session_user and datname = current_database() and xact_start is not null)";
+where application_name = $1 and pid <> pg_backend_pid()
+  and usename = session_user and datname = current_database() and xact_start is not null
+  and (not $2 or pid in (select pid from pg_locks where relation = to_regclass('godwit_positions'))))";
 
 // IF NOT EXISTS alone needs the right to create, and fails if two connectors start together.
 constexpr const char* kCreateTable = R"(
@@ -45,20 +47,22 @@ bool read_number(std::string_view text, std::uint64_t& number) {
 
 }  // namespace
 
-Positions::Positions(std::string name, Connection& connection, connector::Port& port)
+Positions::Positions(std::string name, pq::Connection& connection, connector::Port& port)
     : name_(std::move(name)),
       life_(port.is_trial() ? "test" : port.life()),
       connection_(connection),
-      port_(port) {}
+      port_(port),
+      move_(kMovePosition) {}
 
 Result<Position, Fault> Positions::take_over() {
   if (auto ended = end_earlier_owners(); !ended) {
     return fail(ended.error());
   }
   connection_.query("begin isolation level read committed");
+  connection_.apply_settings();
   connection_.query(kCreateTable);
   connection_.query(kReadPosition, {name_, life_});
-  connection_.prepare("move", kMovePosition);
+  connection_.prepare(move_);
   connection_.query(port_.is_trial() ? "rollback" : "commit");
   const auto reply = connection_.demand("create or use the table godwit_positions");
   if (!reply) {
@@ -76,7 +80,8 @@ Result<void, Fault> Positions::end_earlier_owners() {
   if (port_.is_trial()) {
     return {};
   }
-  connection_.query(kEndEarlierOwners);
+  connection_.query(kEndEarlierOwners,
+                    {connection_.application_name(), connection_.is_pooled() ? "t" : "f"});
   const auto reply = connection_.exchange();
   if (!reply) {
     return fail(reply.error());
@@ -89,11 +94,11 @@ Result<void, Fault> Positions::end_earlier_owners() {
 
 void Positions::move(Position from, Position to) {
   connection_.execute(
-      "move", {name_, life_, std::to_string(from.sequence), std::to_string(from.time_milliseconds),
-               std::to_string(to.sequence), std::to_string(to.time_milliseconds)});
+      move_, {name_, life_, std::to_string(from.sequence), std::to_string(from.time_milliseconds),
+              std::to_string(to.sequence), std::to_string(to.time_milliseconds)});
 }
 
-Fault Positions::fault_of(const ServerError& error) {
+Fault Positions::fault_of(const pq::ServerError& error) {
   return error.state == kDivisionByZero
              ? Fault{"another owner has moved the position in godwit_positions"}
              : error.quoted("update godwit_positions");

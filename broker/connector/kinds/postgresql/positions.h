@@ -6,7 +6,8 @@
 #include <cstdint>
 #include <string>
 
-#include "broker/connector/kinds/postgresql/connection.h"
+#include "broker/connector/port.h"
+#include "broker/outbound/pq/connection.h"
 
 namespace godwit::postgresql {
 
@@ -31,23 +32,24 @@ struct Position {
 class Positions {
  public:
   // The connection and the port outlive this object.
-  Positions(std::string name, Connection& connection, connector::Port& port);
+  Positions(std::string name, pq::Connection& connection, connector::Port& port);
 
   // Ends the transactions of earlier owners, creates what is missing, and reads the position.
   // A trial rolls everything back.
-  [[nodiscard]] Result<Position, connector::Fault> take_over();
-  // Adds one command, which fails unless the stored position is `from`.
+  [[nodiscard]] Result<Position, outbound::Fault> take_over();
+  // Adds a command, which fails unless the stored position is `from`.
   void move(Position from, Position to);
   // Explains an error of that command.
-  [[nodiscard]] static connector::Fault fault_of(const ServerError& error);
+  [[nodiscard]] static outbound::Fault fault_of(const pq::ServerError& error);
 
  private:
-  [[nodiscard]] Result<void, connector::Fault> end_earlier_owners();
+  [[nodiscard]] Result<void, outbound::Fault> end_earlier_owners();
 
   std::string name_;
   std::string life_;
-  Connection& connection_;
+  pq::Connection& connection_;
   connector::Port& port_;
+  pq::Statement move_;
 };
 
 }  // namespace godwit::postgresql

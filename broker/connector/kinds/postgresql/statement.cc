@@ -8,7 +8,7 @@
 namespace godwit::postgresql {
 namespace {
 
-using connector::Fault;
+using outbound::Fault;
 
 constexpr std::size_t kManyRows[] = {100, 10};
 constexpr std::size_t kProtocolParametersMax = 65'535;
@@ -25,18 +25,18 @@ select bool_and(relkind in ('r', 'p') and not relhasrules and not relrowsecurity
 from pg_class c
 where oid = $1::regclass or oid in (select relid from pg_partition_tree($1::regclass)))";
 
-std::string statement_name(std::size_t rows) { return fmt::format("rows_{}", rows); }
-
 }  // namespace
 
 Result<void, Fault> Statement::prepare() {
-  connection_.prepare(statement_name(1), definition_.statement);
-  connection_.describe(statement_name(1));
+  pq::Statement& single = by_rows_[1] = pq::Statement(definition_.statement);
+  connection_.apply_settings();
+  connection_.describe(single);
   connection_.query(kByteaTypes);
   const auto description = connection_.demand("prepare the statement");
   if (!description) {
     return fail(description.error());
   }
+  single.types = description->types;
   if (auto read = read_parameters(*description); !read) {
     return read;
   }
@@ -46,15 +46,13 @@ Result<void, Fault> Statement::prepare() {
   return prepare_many_rows(description->types);
 }
 
-Result<void, Fault> Statement::read_parameters(const Reply& description) {
+Result<void, Fault> Statement::read_parameters(const pq::Reply& description) {
+  // `parameters` is never empty. That keeps out COMMIT, which would part the rows from their
+  // position.
   if (description.types.size() != definition_.parameters.size()) {
     return fail(Fault{fmt::format("the statement takes {} parameters, but `parameters` has {}",
                                   description.types.size(), definition_.parameters.size()),
                       true});
-  }
-  // This also keeps out COMMIT and ROLLBACK, which would part the rows from their position.
-  if (description.types.empty()) {
-    return fail(Fault{"the statement must take a parameter, such as $1", true});
   }
   const std::string byteas = description.row.empty() ? "" : description.row.front();
   for (std::size_t i = 0; i < description.types.size(); ++i) {
@@ -72,9 +70,12 @@ Result<void, Fault> Statement::read_parameters(const Reply& description) {
 
 // Preparing checks no permission, but EXPLAIN does. Its other errors may be due to the NULLs.
 Result<void, Fault> Statement::check_without_running() {
-  const std::vector<std::string_view> nulls(parameters_.size(), "null");
-  connection_.query(
-      fmt::format("explain execute {}({})", statement_name(1), fmt::join(nulls, ",")));
+  pq::Values nulls;
+  for (std::size_t i = 0; i < parameters_.size(); ++i) {
+    nulls.add(std::nullopt, false);
+  }
+  connection_.apply_settings();
+  connection_.query("explain " + definition_.statement, nulls, by_rows_.at(1).types);
   const auto reply = connection_.exchange();
   if (!reply) {
     return fail(reply.error());
@@ -85,25 +86,26 @@ Result<void, Fault> Statement::check_without_running() {
   return {};
 }
 
-Result<void, Fault> Statement::prepare_many_rows(const std::vector<TypeId>& types) {
+Result<void, Fault> Statement::prepare_many_rows(const std::vector<pq::TypeId>& types) {
   const auto insert = as_plain_insert(definition_.statement);
   if (!insert || types.size() * kManyRows[0] > kProtocolParametersMax) {
     return {};
   }
+  connection_.apply_settings();
   for (const std::size_t rows : kManyRows) {
-    std::vector<TypeId> all;
+    std::vector<pq::TypeId> all;
     for (std::size_t i = 0; i < rows; ++i) {
       all.insert(all.end(), types.begin(), types.end());
     }
-    connection_.prepare(statement_name(rows), insert->repeated(rows, types.size()), all);
+    connection_.prepare(by_rows_[rows] = pq::Statement(insert->repeated(rows, types.size()), all));
   }
   connection_.query(kIsPlainTable, {insert->table});
   const auto reply = connection_.exchange();
   if (!reply) {
     return fail(reply.error());
   }
-  if (!reply->error && reply->row.size() == 1 && reply->row.front() == "t") {
-    row_counts_.insert(row_counts_.begin(), std::begin(kManyRows), std::end(kManyRows));
+  if (reply->error || reply->row.size() != 1 || reply->row.front() != "t") {
+    by_rows_.erase(by_rows_.begin(), by_rows_.find(1));
   }
   return {};
 }
@@ -119,7 +121,7 @@ std::optional<std::string_view> Statement::objection_to(const connector::Outgoin
 void Statement::execute(Batch batch) {
   std::string scratch;
   const auto values_of = [&](Batch rows) {
-    Values values;
+    pq::Values values;
     for (const connector::Outgoing* message : rows) {
       for (const Parameter& parameter : parameters_) {
         values.add(connector::value_of(parameter.field, *message, scratch), parameter.is_bytea);
@@ -127,10 +129,9 @@ void Statement::execute(Batch batch) {
     }
     return values;
   };
-  for (const std::size_t rows : row_counts_) {
-    const std::string name = statement_name(rows);
+  for (const auto& [rows, statement] : by_rows_) {
     for (; batch.size() >= rows; batch = batch.subspan(rows)) {
-      connection_.execute(name, values_of(batch.first(rows)));
+      connection_.execute(statement, values_of(batch.first(rows)));
     }
   }
 }

@@ -8,8 +8,10 @@
 #include <string>
 #include <vector>
 
+#include <map>
 #include "broker/connector/field.h"
-#include "broker/connector/kinds/postgresql/connection.h"
+#include "broker/connector/port.h"
+#include "broker/outbound/pq/connection.h"
 
 namespace godwit::postgresql {
 
@@ -18,10 +20,10 @@ using Batch = std::span<const connector::Outgoing* const>;
 class Statement {
  public:
   // Both outlive the statement.
-  Statement(const connector::Definition& definition, Connection& connection)
+  Statement(const connector::Definition& definition, pq::Connection& connection)
       : definition_(definition), connection_(connection) {}
 
-  [[nodiscard]] Result<void, connector::Fault> prepare();
+  [[nodiscard]] Result<void, outbound::Fault> prepare();
   // Says why the server cannot get the message unchanged.
   [[nodiscard]] std::optional<std::string_view> objection_to(
       const connector::Outgoing& message) const;
@@ -34,16 +36,16 @@ class Statement {
     bool is_bytea = false;
   };
 
-  [[nodiscard]] Result<void, connector::Fault> read_parameters(const Reply& description);
-  [[nodiscard]] Result<void, connector::Fault> check_without_running();
-  [[nodiscard]] Result<void, connector::Fault> prepare_many_rows(const std::vector<TypeId>& types);
+  [[nodiscard]] Result<void, outbound::Fault> read_parameters(const pq::Reply& description);
+  [[nodiscard]] Result<void, outbound::Fault> check_without_running();
+  [[nodiscard]] Result<void, outbound::Fault> prepare_many_rows(
+      const std::vector<pq::TypeId>& types);
 
   const connector::Definition& definition_;
-  Connection& connection_;
+  pq::Connection& connection_;
   std::vector<Parameter> parameters_;
   bool needs_text_payload_ = false;
-  // A statement is prepared for each of these falling numbers of rows, and named after it.
-  std::vector<std::size_t> row_counts_ = {1};
+  std::map<std::size_t, pq::Statement, std::greater<>> by_rows_;  // Each writes so many rows.
 };
 
 }  // namespace godwit::postgresql

@@ -4,5 +4,5 @@ endif()
 add_room(rabbitmq
   SOURCES attempt.cc connection.cc consumer.cc frames.cc mapping.cc publisher.cc wire.cc
   HEADERS attempt.h connection.h consumer.h frames.h mapping.h publisher.h wire.h
-  MAY_USE base mqtt net connector
+  MAY_USE base mqtt net outbound reader connector
   PACKAGES fmt::fmt PkgConfig::rabbitmq)

@@ -9,8 +9,9 @@
 #include "base/encoding/percent.h"
 #include "broker/connector/kinds/rabbitmq/consumer.h"
 #include "broker/connector/kinds/rabbitmq/publisher.h"
-#include "broker/connector/url.h"
 #include "broker/net/client/client_socket.h"
+#include "broker/outbound/reader/files.h"
+#include "broker/outbound/url.h"
 
 namespace godwit::rabbitmq {
 namespace {
@@ -22,63 +23,23 @@ using Directions = std::vector<std::unique_ptr<Direction>>;
 constexpr std::size_t kLoginBytesMax = std::size_t{64} << 10U;
 constexpr Duration kLeavingMax = std::chrono::seconds(5);
 
-Result<std::shared_ptr<const net::TlsContext>, Fault> tls_for(const Definition& definition,
-                                                              const std::string& host, Port& port) {
-  net::TlsText ca{"", definition.ca_file};
-  net::TlsCertificate own{{"", definition.certificate_file}, {"", definition.key_file}, ""};
-  for (net::TlsText* file : {&ca, &own.chain, &own.key}) {
-    if (!file->name.empty()) {
-      const auto text = port.secret(file->name);
-      if (!text) {
-        return fail(text.error());
-      }
-      file->pem = *text + '\n';
-    }
-  }
-  net::TlsClientSettings settings;
-  settings.host = host;
-  if (!ca.name.empty()) {
-    settings.ca = std::move(ca);
-  }
-  if (!own.chain.name.empty()) {
-    settings.certificate = std::move(own);
-  }
-  const auto context = net::TlsContext::client(settings);
-  if (!context) {
-    return fail(Fault{context.error().front().text, true});
-  }
-  return *context;
-}
-
-Result<Login, Fault> login_for(const Definition& definition, const connector::Url& url,
-                               Port& port) {
-  const auto virtual_host = percent_decoded(url.path.size() > 1 ? url.path.substr(1) : "/");
-  const auto fits = [](const std::string& name) { return name.size() <= kShortTextBytesMax; };
-  if (!virtual_host || !fits(*virtual_host) || !fits(definition.exchange) ||
-      !std::ranges::all_of(definition.in, fits)) {
-    return fail(
-        Fault{"virtual host, exchange and queues need valid names of at most 255 bytes", true});
-  }
+// connector::obstacle_of has checked the names.
+Result<Login, Fault> login_for(const Definition& definition, const outbound::Url& url,
+                               const outbound::Credentials& credentials) {
   Login login;
-  login.virtual_host = *virtual_host;
+  login.virtual_host = percent_decoded(url.path.size() > 1 ? url.path.substr(1) : "/").value();
   login.name = "godwit-" + definition.name;
   login.timeout_seconds = definition.timeout_seconds;
   login.mechanism = definition.password_file.empty() ? "EXTERNAL" : "PLAIN";
   if (!definition.password_file.empty()) {
-    const auto password = port.secret(definition.password_file);
-    if (!password) {
-      return fail(password.error());
-    }
     const std::string& user = definition.user.empty() ? url.user : definition.user;
-    login.response = '\0' + user + '\0' + *password;
-  } else if (definition.certificate_file.empty()) {
-    return fail(Fault{"RabbitMQ needs a user with password_file, or certificate_file", true});
+    login.response = '\0' + user + '\0' + credentials.password;
   }
   if (login.response.size() > kLoginBytesMax) {
     return fail(Fault{"user and password are longer than 64 KiB", true});
   }
   if (url.scheme == "amqps") {
-    const auto tls = tls_for(definition, url.endpoint.host, port);
+    const auto tls = reader::context_of(credentials.tls, url.endpoint.host);
     if (!tls) {
       return fail(tls.error());
     }
@@ -130,12 +91,13 @@ Outcome carry(std::list<Connection>& connections, const Directions& directions, 
 
 }  // namespace
 
-Outcome attempt(const Definition& definition, Port& port) {
-  const auto url = connector::parse_url(definition.url);
+Outcome attempt(const Definition& definition, const outbound::Credentials& credentials,
+                Port& port) {
+  const auto url = outbound::parse_url(definition.url);
   if (!url) {
     return fail(Fault{"url " + url.error().text, true});
   }
-  const auto login = login_for(definition, *url, port);
+  const auto login = login_for(definition, *url, credentials);
   if (!login) {
     return fail(login.error());
   }

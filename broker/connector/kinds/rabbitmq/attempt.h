@@ -5,7 +5,8 @@
 
 namespace godwit::rabbitmq {
 
-Result<void, connector::Fault> attempt(const connector::Definition& definition,
-                                       connector::Port& port);
+Result<void, outbound::Fault> attempt(const connector::Definition& definition,
+                                      const outbound::Credentials& credentials,
+                                      connector::Port& port);
 
 }  // namespace godwit::rabbitmq

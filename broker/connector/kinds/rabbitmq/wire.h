@@ -17,7 +17,7 @@
 
 namespace godwit::rabbitmq {
 
-using connector::Fault;
+using outbound::Fault;
 using Outcome = Result<void, Fault>;
 
 class Wire final : private net::DecodedSink {

@@ -14,23 +14,34 @@
 namespace godwit::webhook {
 namespace {
 
-using connector::Fault;
+using outbound::Fault;
 
 // Servers also answer 400 to a missing client certificate or a wrong signature. So many in a row
 // end the attempt, lest a whole backlog become dead letters unnoticed.
 constexpr std::size_t kBadRequestsMax = 100;
 
+std::string login_header(const std::string& user, const outbound::Credentials& credentials) {
+  if (!credentials.token.empty()) {
+    return "Authorization: Bearer " + credentials.token;
+  }
+  const std::string both = user + ':' + credentials.password;
+  return both.size() == 1 ? "" : "Authorization: Basic " + to_base64(as_bytes(both));
+}
+
 class Hook {
  public:
-  Hook(const connector::Definition& definition, const connector::Url& url, connector::Port& port)
-      : definition_(definition), url_(url), port_(port), poster_(definition, url, port) {}
+  Hook(const connector::Definition& definition, const outbound::Url& url,
+       const outbound::Credentials& credentials, connector::Port& port)
+      : definition_(definition),
+        url_(url),
+        port_(port),
+        poster_(url, credentials.tls, definition.timeout_seconds, port),
+        key_(credentials.signing_keys.front()),
+        login_(login_header(definition.user.empty() ? url.user : definition.user, credentials)) {}
 
   [[nodiscard]] bool is_stopped() const { return poster_.is_stopped(); }
 
   Result<void, Fault> run() {
-    if (auto read = read_secrets(); !read) {
-      return read;
-    }
     // Only a request tests the login. So if a message waits, its answer decides about `ready`.
     if (!take_messages()) {
       if (auto reached = poster_.probe(); !reached) {
@@ -50,33 +61,6 @@ class Hook {
   }
 
  private:
-  Result<void, Fault> read_secrets() {
-    std::string token;
-    std::string password;
-    for (const auto& [path, text] :
-         {std::pair(&definition_.secret_file, &key_), std::pair(&definition_.token_file, &token),
-          std::pair(&definition_.password_file, &password)}) {
-      if (path->empty()) {
-        continue;
-      }
-      auto read = port_.secret(*path);
-      if (!read || read->empty()) {
-        return fail(read ? Fault{*path + " is empty", true} : read.error());
-      }
-      *text = std::move(*read);
-    }
-    if (std::ranges::any_of(token, [](char one) { return one <= ' ' || one > '~'; })) {
-      return fail(Fault{"token_file must hold one line of visible ASCII without blanks", true});
-    }
-    const std::string& user = definition_.user.empty() ? url_.user : definition_.user;
-    if (!token.empty()) {
-      login_ = "Authorization: Bearer " + token;
-    } else if (!user.empty() || !password.empty()) {
-      login_ = fmt::format("Authorization: Basic {}", to_base64(as_bytes(user + ":" + password)));
-    }
-    return {};
-  }
-
   // Says whether a message waits.
   bool take_messages() {
     while (waiting_.empty() || waiting_.size() < definition_.batch_messages_max) {
@@ -150,7 +134,7 @@ class Hook {
   }
 
   const connector::Definition& definition_;
-  const connector::Url& url_;
+  const outbound::Url& url_;
   connector::Port& port_;
   Poster poster_;
   std::string key_;
@@ -166,12 +150,13 @@ class Hook {
 
 }  // namespace
 
-Result<void, Fault> attempt(const connector::Definition& definition, connector::Port& port) {
-  const auto url = connector::parse_url(definition.url);
+Result<void, Fault> attempt(const connector::Definition& definition,
+                            const outbound::Credentials& credentials, connector::Port& port) {
+  const auto url = outbound::parse_url(definition.url);
   if (!url) {
     return fail(Fault{"url " + url.error().text, true});
   }
-  Hook hook(definition, *url, port);
+  Hook hook(definition, *url, credentials, port);
   auto outcome = hook.run();
   if (hook.is_stopped()) {
     return {};

@@ -4,17 +4,18 @@
 
 #include <algorithm>
 #include <vector>
+#include "broker/outbound/reader/files.h"
 
 namespace godwit::webhook {
 
-Poster::Poster(const connector::Definition& definition, const connector::Url& url,
+Poster::Poster(const outbound::Url& url, outbound::Tls tls, std::uint32_t timeout_seconds,
                connector::Port& port)
-    : definition_(definition),
+    : tls_(std::move(tls)),
       port_(port),
-      transfer_(url, definition.timeout_seconds),
+      transfer_(url, timeout_seconds),
       multi_(transfer::make_multi()) {}
 
-Result<void, connector::Fault> Poster::probe() {
+Result<void, outbound::Fault> Poster::probe() {
   transfer_.reset();
   transfer_.connect_only();
   if (const int code = run(); code != CURLE_OK) {
@@ -23,7 +24,7 @@ Result<void, connector::Fault> Poster::probe() {
   return {};
 }
 
-Result<Answer, connector::Fault> Poster::post(const Request& request) {
+Result<Answer, outbound::Fault> Poster::post(const Request& request) {
   transfer_.reset();
   transfer_.request(request.headers, kAnswerBytesMax);
   transfer_.post(request.body);
@@ -36,7 +37,8 @@ Result<Answer, connector::Fault> Poster::post(const Request& request) {
 }
 
 int Poster::run() {
-  transfer_.use_files({definition_.ca_file, definition_.certificate_file, definition_.key_file});
+  reader::refresh(tls_);  // An attempt may outlast its certificate.
+  transfer_.use(tls_);
   if (curl_multi_add_handle(multi_.get(), transfer_.handle()) != CURLM_OK) {
     return CURLE_FAILED_INIT;
   }

@@ -4,10 +4,10 @@
 
 #include <cstddef>
 
-#include "broker/connector/kinds/transfer/transfer.h"
 #include "broker/connector/kinds/webhook/request.h"
 #include "broker/connector/port.h"
-#include "broker/connector/url.h"
+#include "broker/outbound/transfer/transfer.h"
+#include "broker/outbound/url.h"
 
 namespace godwit::webhook {
 
@@ -21,12 +21,13 @@ struct Answer {
 
 class Poster {
  public:
-  // The definition and the port outlive the poster.
-  Poster(const connector::Definition& definition, const connector::Url& url, connector::Port& port);
+  // The port outlives the poster.
+  Poster(const outbound::Url& url, outbound::Tls tls, std::uint32_t timeout_seconds,
+         connector::Port& port);
 
   // Connects and checks the certificate, but sends no request.
-  [[nodiscard]] Result<void, connector::Fault> probe();
-  [[nodiscard]] Result<Answer, connector::Fault> post(const Request& request);
+  [[nodiscard]] Result<void, outbound::Fault> probe();
+  [[nodiscard]] Result<Answer, outbound::Fault> post(const Request& request);
   // The port has ended the attempt, and the last fault means nothing else.
   [[nodiscard]] bool is_stopped() const { return is_stopped_; }
 
@@ -35,7 +36,7 @@ class Poster {
   [[nodiscard]] int run();
   [[nodiscard]] bool wait();
 
-  const connector::Definition& definition_;
+  outbound::Tls tls_;
   connector::Port& port_;
   transfer::Transfer transfer_;
   transfer::Multi multi_;

@@ -26,7 +26,10 @@ struct Selector {
 
   [[nodiscard]] bool matches(const Candidate& who) const {
     const access::Grant& grant = who.principal.grant;
-    return fits(who.principal.user_name.view(), user) && fits(who.client_id, client_id) &&
+    const std::string_view name = who.principal.user_name.view();
+    return fits(name, user) &&
+           (fits(who.client_id, client_id) ||
+            (who.principal.binds_client_id() && fits(name, client_id))) &&
            (role.empty() || (!grant.empty() && grant->has_role(role))) &&
            (listener.empty() || listener == who.listener);
   }

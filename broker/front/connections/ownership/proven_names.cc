@@ -60,4 +60,9 @@ std::string_view revoked_certificate_of(const Connection& connection,
              : rules->revoked->find_in(connection.proof->chain);
 }
 
+access::Origin origin_of(const Connection& connection) {
+  return {connection.address, connection.listener, connection.is_local,
+          std::string(access::thumbprint_in(connection.certificate_chain()))};
+}
+
 }  // namespace godwit::front

@@ -27,4 +27,6 @@ void add_proven_name(access::Credentials& credentials, const Connection& connect
 [[nodiscard]] std::string_view revoked_certificate_of(const Connection& connection,
                                                       const FrontSettings& settings);
 
+[[nodiscard]] access::Origin origin_of(const Connection& connection);
+
 }  // namespace godwit::front

@@ -164,8 +164,9 @@ std::optional<session::ConnectionFacts> Directory::connection() const {
       .client_id = std::string(client_id()),
       .user = std::string(user()),
       .address = its.address,
-      .certificates =
-          its.certificate_chain().empty() ? std::nullopt : std::optional(its.proof->chain),
+      .certificates = its.certificate_chain().empty()
+                          ? std::nullopt
+                          : std::optional(std::string(access::ids_in(its.proof->chain))),
       .protocol = protocol_name(its.version),
       .connected_seconds = session::whole_seconds(needs_.now - since),
       .idle_seconds = session::whole_seconds(needs_.now - its.last_packet),

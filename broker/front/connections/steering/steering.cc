@@ -102,6 +102,17 @@ void Steering::expel(ConnectionIndex index, std::string_view explanation) {
                               explanation);
 }
 
+bool Steering::serves(std::string_view user) const {
+  bool is_found = false;
+  needs_.connections.for_each([&](const Connection& connection) {
+    const access::Principal* principal = principal_of(connection);
+    is_found = is_found || (principal != nullptr && principal->user_name.view() == user &&
+                            principal->grant.empty() && connection.certificate_name().empty() &&
+                            !connection.is_connector);
+  });
+  return is_found;
+}
+
 void Steering::set_revoked(std::size_t listener,
                            std::shared_ptr<const access::RevokedCertificates> revoked) {
   std::vector<TlsRules>& all = needs_.settings.tls_rules;

@@ -58,6 +58,8 @@ class Steering {
   // Disconnects the clients that `who` names and drops their wills, without keeping them out.
   void expel(const access::Bans& who, std::string_view explanation);
   void expel(ConnectionIndex index, std::string_view explanation);
+  // Says whether a connection has logged in with the password of this user.
+  [[nodiscard]] bool serves(std::string_view user) const;
   // Keeps these certificates from logging in. The caller ends the connections that have one.
   void set_revoked(std::size_t listener,
                    std::shared_ptr<const access::RevokedCertificates> revoked);

@@ -103,14 +103,8 @@ void SharedSubscriptions::session_ends(SessionSlot& slot) {
   slot.session.shares.set_crowded(false);
   delivery_->return_shared(slot, 0);
   slot.session.window.for_each([&](const session::InFlight& entry) {
-    if (entry.share != 0 && entry.state == session::SendState::kAwaitPuback) {
-      ledger_->returned(slot,
-                        {.message = entry.message,
-                         .share = entry.share,
-                         .publisher = entry.publisher,
-                         .kept = entry.kept,
-                         .identifiers = {}},
-                        false);
+    if (entry.can_return()) {
+      ledger_->returned(slot, entry.outgoing(), false);
     }
   });
 }

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 
+#include <string_view>
 #include "base/bytes.h"
 
 namespace godwit::amqp {
@@ -25,6 +26,12 @@ class Port {
   virtual void pause_mqtt(MqttId id, bool is_paused) = 0;
   // Closes a connection after the broker has read what was written. It does not follow mqtt_lost.
   virtual void close_mqtt(MqttId id) = 0;
+
+  // This number changes with the broker's rules.
+  [[nodiscard]] virtual std::uint32_t rules_version() const = 0;
+  // Asks whether a connection may get a topic, or all topics of a filter with wildcards. The host
+  // answers with Connection::receive_verdict, unless the connection ends.
+  virtual void ask_rules(MqttId id, std::string_view topics) = 0;
 };
 
 }  // namespace godwit::amqp

@@ -17,10 +17,11 @@
 #include "broker/gateway/amqp/common/settings.h"
 #include "broker/gateway/amqp/wire/engine.h"
 #include "broker/gateway/amqp/wire/sasl.h"
+#include "broker/mqtt/text/gateway_names.h"
 
 namespace godwit::amqp {
 
-inline constexpr std::string_view kClientPrefix = "$amqp/";
+inline constexpr std::string_view kClientPrefix = mqtt::kAmqpClientPrefix;
 inline constexpr std::string_view kProvenUserProperty = "godwit-user";  // See front/state/peer.h.
 
 class Uplink;

@@ -162,15 +162,58 @@ void ReceiverLink::wake_delayed() {
   }
 }
 
+std::optional<bool> ReceiverLink::verdict_on_first(Clearance& clearance) {
+  const std::string& topic = waiting_.front().message.topic;
+  const bool is_new = !clearance.has_asked(topic);
+  if (is_new && clearance.is_full()) {
+    clearance.forget();
+  }
+  if (clearance.ask(subscription_.topics()).value_or(false)) {
+    trusted_rules_ = context_.port.rules_version();
+    clearance.forget();
+    return true;
+  }
+  const std::optional<bool> verdict = clearance.ask(topic);
+  // One round trip serves many messages.
+  auto next = waiting_.begin();
+  for (std::size_t left = is_new ? Limits::kWindow : 0;
+       left > 0 && !clearance.is_full() && ++next != waiting_.end(); --left) {
+    std::ignore = clearance.ask(next->message.topic);
+  }
+  return verdict;
+}
+
+bool ReceiverLink::clear_first() {
+  while (!waiting_.empty() && trusted_rules_ != context_.port.rules_version()) {
+    Clearance* clearance = subscription_.clearance();
+    const auto verdict = clearance == nullptr ? std::nullopt : verdict_on_first(*clearance);
+    if (!verdict || *verdict) {
+      return verdict.has_value();
+    }
+    const Held& held = waiting_.front();
+    ++context_.counters[Reason::kNotAuthorized];
+    if (held.member != nullptr) {
+      // After this reason, the broker offers the message to the group's other members.
+      held.member->uplink.acknowledge(held.id, subscription_.is_shared()
+                                                   ? mqtt::ReasonCode::kNotAuthorized
+                                                   : mqtt::ReasonCode::kSuccess);
+    }
+    waiting_bytes_ -= held.message.memory_bytes();
+    held_bytes_ -= held.message.memory_bytes();
+    waiting_.pop_front();
+  }
+  return !waiting_.empty();
+}
+
 void ReceiverLink::send_waiting() {
   // Proton queues transfers while the client's session window is closed.
-  if (waiting_.empty() || credit() == 0 || pn_link_queued(link_) > 0) {
+  if (!clear_first() || credit() == 0 || pn_link_queued(link_) > 0) {
     return;
   }
   const std::uint64_t bytes_max = pn_link_remote_max_message_size(link_);
   std::size_t output = context_.engine.output().size();
-  while (sending_ == nullptr && !waiting_.empty() && credit() > 0 &&
-         output < Limits::kWaitingBytes && sent_.size() + delayed_.size() < Limits::kUnsettled) {
+  while (sending_ == nullptr && clear_first() && credit() > 0 && output < Limits::kWaitingBytes &&
+         sent_.size() + delayed_.size() < Limits::kUnsettled) {
     Held& held = waiting_.front();
     waiting_bytes_ -= held.message.memory_bytes();
     sent_.splice(sent_.end(), waiting_, held.place);
@@ -201,6 +244,9 @@ void ReceiverLink::send_waiting() {
     send_parts();
     if (pn_link_queued(link_) == kBatchMessages) {
       context_.engine.flush();
+      if (pn_link_queued(link_) > 0) {
+        break;  // What Proton has queued is beyond the reach of a new rule.
+      }
     }
   }
   context_.engine.flush();

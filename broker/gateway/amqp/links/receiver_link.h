@@ -40,6 +40,9 @@ class ReceiverLink final : public Link {
   void take(Member& member, const mqtt::Publish& publish);
   void forget(const Member& member);
   void wake_delayed();
+  // Drops the denied messages at the front. Returns true if a message is first that may be sent.
+  [[nodiscard]] bool clear_first();
+  [[nodiscard]] std::optional<bool> verdict_on_first(Clearance& clearance);
   void send_waiting();
   void send_parts();
   void finish(Held& held);
@@ -57,6 +60,8 @@ class ReceiverLink final : public Link {
   Subscription subscription_;
   const bool accepts_by_default_;
   bool is_attached_ = false;
+  // Under these rules, whatever the broker has sent to the link is allowed.
+  std::uint32_t trusted_rules_ = context_.port.rules_version();
   std::list<Held> waiting_;
   std::list<Held> sent_;
   std::list<Held> delayed_;

@@ -256,6 +256,12 @@ void Subscription::pause(bool is_paused) {
   }
 }
 
+Clearance* Subscription::clearance() {
+  const auto open =
+      std::ranges::find_if(members_, [](Member& one) { return one.uplink.client().online(); });
+  return open == members_.end() ? nullptr : &open->uplink.clearance();
+}
+
 std::size_t Subscription::unread_bytes() const {
   std::size_t sum = 0;
   for (const Member& member : members_) {

@@ -59,6 +59,12 @@ class Subscription {
   [[nodiscard]] bool is_shared() const { return filter_.is_shared(); }
   [[nodiscard]] bool has_joined() const { return !members_.empty(); }
   [[nodiscard]] const Member& current() const { return members_.back(); }
+  // Returns the clearance of a connection that is open, or null.
+  [[nodiscard]] Clearance* clearance();
+  // Returns the link's topics as Port::ask_rules takes them.
+  [[nodiscard]] std::string_view topics() const {
+    return address_.find_first_of("+#") == std::string::npos ? filter_.pattern() : filter_.text();
+  }
   [[nodiscard]] std::size_t unread_bytes() const;
 
   std::function<void(Member&, const mqtt::Publish&)> on_message;

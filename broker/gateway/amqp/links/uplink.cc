@@ -110,10 +110,10 @@ void Uplink::pause(bool is_paused) {
   }
 }
 
-void Uplink::acknowledge(mqtt::PacketId id) {
+void Uplink::acknowledge(mqtt::PacketId id, mqtt::ReasonCode reason) {
   --unacknowledged_;
-  mqtt::encode(mqtt::PublishAck{.packet_id = id, .properties = {}}, mqtt::ProtocolVersion::k5_0,
-               output_);
+  mqtt::encode(mqtt::PublishAck{.packet_id = id, .reason_code = reason, .properties = {}},
+               mqtt::ProtocolVersion::k5_0, output_);
 }
 
 void Uplink::close(bool ends_session) {

@@ -9,6 +9,7 @@
 
 #include "broker/client/client.h"
 #include "broker/gateway/amqp/common/refusal.h"
+#include "broker/gateway/amqp/links/clearance.h"
 #include "broker/gateway/amqp/links/context.h"
 
 namespace godwit::amqp {
@@ -32,10 +33,11 @@ class Uplink final : private client::ClientEvents {
   void flush();
   void pause(bool is_paused);
   // Sends the PUBACK of a QoS 1 message in this round, whatever came before that message.
-  void acknowledge(mqtt::PacketId id);
+  void acknowledge(mqtt::PacketId id, mqtt::ReasonCode reason = mqtt::ReasonCode::kSuccess);
   void close(bool ends_session = false);
 
   [[nodiscard]] client::Client& client() { return client_; }
+  [[nodiscard]] Clearance& clearance() { return clearance_; }
   [[nodiscard]] const std::optional<Refusal>& failure() const { return failure_; }
   [[nodiscard]] bool is_subscribed() const { return is_subscribed_; }
   [[nodiscard]] bool has_new_session() const { return has_new_session_; }
@@ -61,6 +63,7 @@ class Uplink final : private client::ClientEvents {
   Context& context_;
   const MqttId id_;
   client::Client client_;
+  Clearance clearance_{context_.port, id_};
   Bytes input_;
   Bytes output_;
   std::size_t unacknowledged_ = 0;  // This many messages have had no PUBACK.

@@ -19,10 +19,8 @@ void DeviceClient::subscribe_or_end(const std::string& filter, mqtt::Subscriptio
 }
 
 Login::Login(const std::shared_ptr<Context>& context, const Ticket& ticket,
-             std::string_view client_name)
-    : context_(context),
-      ticket_(ticket),
-      facts_(context->network->facts_of(ticket.device->peer())) {
+             std::string_view client_name, gateway::DatagramPeerFacts facts)
+    : context_(context), ticket_(ticket), facts_(std::move(facts)) {
   const std::string& user =
       ticket.login != nullptr ? ticket.login->proven_user : facts_.proven_name;
   if (!user.empty() || !client_name.empty()) {

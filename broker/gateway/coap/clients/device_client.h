@@ -34,9 +34,11 @@ class DeviceClient : public gateway::LocalClient {
 
 class Login {
  public:
-  // The request of the ticket must be open.
-  Login(const std::shared_ptr<Context>& context, const Ticket& ticket,
-        std::string_view client_name);
+  // Without facts, the request of the ticket must be open.
+  Login(const std::shared_ptr<Context>& context, const Ticket& ticket, std::string_view client_name)
+      : Login(context, ticket, client_name, context->network->facts_of(ticket.device->peer())) {}
+  Login(const std::shared_ptr<Context>& context, const Ticket& ticket, std::string_view client_name,
+        gateway::DatagramPeerFacts facts);
 
   // Both ids are empty for a device without a user and a name, whose clients get random ids.
   [[nodiscard]] const std::string& device_id() const { return device_id_; }

@@ -115,6 +115,9 @@ void Observer::begin(mqtt::MessageRef retained) {
   if (retained && retained->payload().size() > kPayloadBytesMax) {
     context().front.dropped(index(), retained->topic(), front::DropReason::kTooLarge);
     retained = {};
+  } else if (retained && is_denied()) {
+    context().front.dropped(index(), retained->topic(), front::DropReason::kNotAuthorized);
+    retained = {};
   }
   const Content content = content_of(std::move(retained));
   if (!registration_.device->answer(registration_.request, content)) {
@@ -153,6 +156,9 @@ void Observer::notify_next() {
   if (phase_ != Phase::kIdle || !is_open()) {
     return;
   }
+  while (!held_.empty() && is_denied()) {
+    drop(held_.begin(), front::DropReason::kNotAuthorized);
+  }
   // The broker hands a message with an interval of 0 only to those who take it at once.
   while (!held_.empty() && held_.front().message->deadline() < now()) {
     drop(held_.begin(), front::DropReason::kExpired);
@@ -164,6 +170,16 @@ void Observer::notify_next() {
   } else {
     phase_ = Phase::kNotifying;
     registration_.device->notify(content_of(held_.front().message));
+  }
+}
+
+// A notification that is under way is not repeated, and its further blocks are not served.
+void Observer::rules_changed() {
+  if (is_open() && (phase_ == Phase::kNotifying || phase_ == Phase::kSendingRetained) &&
+      is_denied()) {
+    registration_.device->withdraw(*this);
+    phase_ = Phase::kIdle;
+    notify_next();
   }
 }
 

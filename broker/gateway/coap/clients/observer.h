@@ -43,6 +43,9 @@ class Observer final : public DeviceClient, public Observation {
   void read_retained();
   void begin(mqtt::MessageRef retained);
   void notify_next();
+  [[nodiscard]] bool is_denied() const {
+    return !gateway_port().may_receive(index(), topic_).value_or(true);
+  }
   [[nodiscard]] Content content_of(mqtt::MessageRef message);
   void release(Held* held);
   void drop(Held* held, front::DropReason reason);
@@ -54,6 +57,7 @@ class Observer final : public DeviceClient, public Observation {
   void connected(const client::Connected& connected) override;
   void granted() override { read_retained(); }
   void message(const mqtt::Publish& message) override;
+  void rules_changed() override;
   void acknowledged() override;
   void end(const Problem& problem) override;
 

@@ -12,17 +12,12 @@ void Publisher::serve(const std::shared_ptr<Context>& context, Ticket ticket,
   const std::uint64_t key = ticket.device->publisher_key(request.client_name, ticket.login.get());
   const auto known = context->publishers.find(key);
   Publisher* publisher = known == context->publishers.end() ? nullptr : known->second;
-  if (publisher != nullptr && ticket.login != nullptr) {
-    publisher->end_if_login_is_old();
-  }
   if (publisher == nullptr || !publisher->is_open()) {
-    if (ticket.device->publishers() == Limits::kPublishers) {
+    if (ticket.device->publishers() >= Limits::kPublishers) {
       return ticket.refuse({Problem::kQuotaExceeded, "The device uses too many client names."});
     }
-    const Login login(context, ticket, request.client_name);
-    client::ClientSettings settings;
-    settings.client_id = login.device_id();
-    publisher = login.make<Publisher>(std::move(settings), key, ticket.device);
+    publisher =
+        log_in(Login(context, ticket, request.client_name), ticket, key, request.client_name);
     if (publisher == nullptr) {
       return;
     }
@@ -42,9 +37,19 @@ void Publisher::serve(const std::shared_ptr<Context>& context, Ticket ticket,
   publisher->take(std::move(ticket), request.has_more_blocks() ? nullptr : &message);
 }
 
+Publisher* Publisher::log_in(const Login& login, const Ticket& ticket, std::uint64_t key,
+                             std::string_view client_name) {
+  client::ClientSettings settings;
+  settings.client_id = login.device_id();
+  return login.make<Publisher>(std::move(settings), key, ticket.device, client_name);
+}
+
 Publisher::Publisher(Needs needs, std::shared_ptr<Context> context, std::uint64_t key,
-                     std::shared_ptr<Device> maker)
-    : DeviceClient(std::move(needs), std::move(context)), key_(key), maker_(std::move(maker)) {
+                     std::shared_ptr<Device> maker, std::string_view client_name)
+    : DeviceClient(std::move(needs), std::move(context)),
+      key_(key),
+      maker_(std::move(maker)),
+      client_name_(client_name) {
   ++maker_->publishers();
   this->context().publishers[key] = this;
 }
@@ -58,20 +63,30 @@ Publisher::~Publisher() {
   }
 }
 
-// A busy publisher gets as long again to find a pause, so that no request fails.
-void Publisher::end_if_login_is_old() {
-  const Duration age = now() - logged_in_at_;
-  const bool is_old =
-      age >= gateway::Limits::kLogin || users_version_ != gateway_port().access_version();
-  const bool is_idle = in_flight_.empty() && waiting_.empty() && protocol().output().empty();
-  if (is_open() && is_old && (is_idle || age >= 2 * gateway::Limits::kLogin)) {
-    end({Problem::kUnavailable});
+// The new login has the same client id, so it must wait until the earlier requests are answered.
+void Publisher::hand_over_if_idle() {
+  if (!is_online() || waiting_.empty() || !in_flight_.empty() || !protocol().output().empty()) {
+    return;
+  }
+  disconnect();
+  const Ticket& first = waiting_.front().ticket;
+  if (Publisher* next = log_in(Login(shared_context(), first, client_name_, *facts_of_first_),
+                               first, key_, client_name_)) {
+    next->wanted_until_ = wanted_until_;
+    next->waiting_.swap(waiting_);
+    std::swap(next->held_bytes_, held_bytes_);
+  }
+  for (const Waiting& one : std::exchange(waiting_, {})) {
+    one.ticket.refuse({Problem::kUnavailable});
   }
 }
 
 void Publisher::take(Ticket ticket, const mqtt::Publish* message) {
   wanted_until_ = now() + gateway::Limits::kIdleClient;
-  if (is_online()) {
+  // A name from the handshake needs no new login, and an anonymous device only after a change.
+  const bool is_proven = !gateway_port().at(index()).certificate_name().empty();
+  if (is_online() &&
+      (ticket.login != nullptr ? has_fresh_login() : is_proven || !has_access_changed())) {
     return message == nullptr ? ticket.confirm() : publish(std::move(ticket), *message);
   }
   if (waiting_.size() == Limits::kRequests) {
@@ -80,7 +95,12 @@ void Publisher::take(Ticket ticket, const mqtt::Publish* message) {
   mqtt::MessageRef copy =
       message == nullptr ? mqtt::MessageRef() : mqtt::MessageRef::make(*message, now());
   context().budget.hold(held_bytes_, held_bytes_ + (copy ? copy->size_bytes() : 0));
+  if (is_online() && waiting_.empty()) {
+    facts_of_first_ = std::make_unique<gateway::DatagramPeerFacts>(
+        context().network->facts_of(ticket.device->peer()));
+  }
   waiting_.push_back({std::move(ticket), std::move(copy)});
+  hand_over_if_idle();
 }
 
 void Publisher::publish(Ticket ticket, const mqtt::Publish& message) {
@@ -135,6 +155,7 @@ void Publisher::published(mqtt::PacketId id, mqtt::ReasonCode reason) {
 }
 
 void Publisher::go_on() {
+  hand_over_if_idle();
   if (waiting_.empty()) {
     context().budget.hold(held_bytes_, protocol().output().size());
   }

@@ -19,7 +19,7 @@ class Publisher final : public DeviceClient {
                     mqtt::Qos qos);
 
   Publisher(Needs needs, std::shared_ptr<Context> context, std::uint64_t key,
-            std::shared_ptr<Device> maker);
+            std::shared_ptr<Device> maker, std::string_view client_name);
   ~Publisher() override;
 
  private:
@@ -32,23 +32,26 @@ class Publisher final : public DeviceClient {
     mqtt::PacketId id;
   };
 
+  static Publisher* log_in(const Login& login, const Ticket& ticket, std::uint64_t key,
+                           std::string_view client_name);
+  void hand_over_if_idle();
   void take(Ticket ticket, const mqtt::Publish* message);
   void publish(Ticket ticket, const mqtt::Publish& message);
 
   [[nodiscard]] bool has_requests() const override { return is_open() && now() < wanted_until_; }
   void connected(const client::Connected& connected) override;
   void published(mqtt::PacketId id, mqtt::ReasonCode reason) override;
-  void end_if_login_is_old();
   void go_on() override;
   void end(const Problem& problem) override;
 
   const std::uint64_t key_;
   const std::shared_ptr<Device> maker_;
+  const std::string client_name_;
   Instant wanted_until_;
-  std::vector<Waiting> waiting_;  // These requests wait for the login.
+  std::vector<Waiting> waiting_;  // These requests wait for this login, or for the next.
+  // The next login needs these even if the device has closed after a NON.
+  std::unique_ptr<gateway::DatagramPeerFacts> facts_of_first_;
   Fifo<InFlight> in_flight_;
-  const Instant logged_in_at_ = now();
-  const std::uint32_t users_version_ = gateway_port().access_version();
   std::size_t held_bytes_ = 0;
 };
 

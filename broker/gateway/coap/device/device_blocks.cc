@@ -36,7 +36,8 @@ void Device::keep_download(const Content& content, const Response& first) {
   if (first.has_more_blocks()) {
     const Instant until = context_.now() + Limits::kLifetime;
     transfers().keep({content.resource, content.message, *first.etag, first.observe,
-                      content.block.offset() + first.payload.size(), content.observation, until});
+                      content.block.offset() + first.payload.size(), content.observation, until,
+                      context_.front.guards_version()});
     wake_by(until);
   }
 }
@@ -69,7 +70,10 @@ bool Device::awaits_fetch(Resource resource) const {
 bool Device::answer_from_download(std::uint64_t request, Resource resource, const Request& asked) {
   const Block block = asked.block2;
   Download* download = transfers_ ? transfers_->download_of(resource) : nullptr;
-  if (download == nullptr || (block.number == 0 && download->observation == nullptr)) {
+  // Under new users, rules or bans, a read is judged anew. An observer withdraws its own download.
+  if (download == nullptr ||
+      (download->observation == nullptr &&
+       (block.number == 0 || download->guards_version != context_.front.guards_version()))) {
     return false;
   }
   if (!has_block(download->message, block)) {

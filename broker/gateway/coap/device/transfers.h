@@ -18,6 +18,7 @@ struct Download {
   std::size_t served_bytes;  // The device has asked for all blocks up to here.
   Observation* observation;  // It waits until the device asks for the last block. It may be null.
   Instant until;
+  std::uint32_t guards_version;
   bool has_cut_in = false;  // The next request may mean the message that this one has replaced.
 };
 

@@ -12,7 +12,7 @@
 #include "broker/gateway/http/clients/queue_reader.h"
 #include "broker/gateway/http/clients/value_reader.h"
 #include "broker/http/conditions.h"
-#include "broker/mqtt/text/http_names.h"
+#include "broker/mqtt/text/gateway_names.h"
 
 namespace godwit::door {
 
@@ -91,6 +91,10 @@ class KeyRelay final : public DoorClient {
     if (!charge_or_refuse(connection)) {
       return;
     }
+    if (const Call& call = connection.request().call; context().port.denies_publish(
+            index(), mqtt::TopicName::from_checked(call.name), call.asked_qos)) {
+      return connection.refuse({Problem::kForbidden});
+    }
     if (!takes_one_more_key(context())) {
       return connection.refuse(
           {Problem::kQuotaExceeded,
@@ -154,7 +158,7 @@ std::uint32_t take_key(Connection& connection, const http::Request& request,
   }
   call.idempotency_key = key;
   call.authorization = authorization;
-  call.qos = mqtt::Qos::kExactlyOnce;
+  call.asked_qos = std::exchange(call.qos, mqtt::Qos::kExactlyOnce);
   return seconds;
 }
 

@@ -40,6 +40,10 @@ void Guest::close_mqtt(amqp::MqttId id) {
   }
 }
 
+void Guest::ask_rules(amqp::MqttId id, std::string_view topics) {
+  encode(Frame{Kind::kAsk, id_, static_cast<ChannelId>(id), 0, as_bytes(topics)}, shared_.output);
+}
+
 Guest::Channel* Guest::change(amqp::MqttId id) {
   const auto found = channels_.find(id);
   if (found == channels_.end()) {
@@ -87,6 +91,11 @@ void Guest::take_for_mqtt(const Frame& frame) {
     }
   } else if (frame.kind == Kind::kCredit) {
     channel->under_way -= frame.amount;
+  } else if (frame.kind == Kind::kAllowed || frame.kind == Kind::kDenied) {
+    if (is_heard) {
+      connection_->receive_verdict(id, as_text(frame.body), frame.kind == Kind::kAllowed,
+                                   shared_.now);
+    }
   } else {
     unsent_bytes_ -= channel->unsent.size();
     channels_.erase(id);

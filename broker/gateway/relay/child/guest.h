@@ -18,10 +18,12 @@ class Guest final : private amqp::Port {
     amqp::Counters counters = {};
     Bytes output = {};  // These frames go to the node.
     Instant now = {};
+    std::uint32_t rules_version = 0;
   };
   Guest(Shared& shared, relay::PeerId id, amqp::Origin origin);
 
-  // Takes a kData, kCredit, kClose or kStop. `advance` must follow in the same turn.
+  // Takes a kData, kAllowed, kDenied, kCredit, kClose or kStop. `advance` must follow in the same
+  // turn.
   void take(const relay::Frame& frame);
   // Handles the deadline, and moves all bytes that the windows allow.
   void advance();
@@ -50,6 +52,8 @@ class Guest final : private amqp::Port {
   void write_mqtt(amqp::MqttId id, ByteView bytes) override;
   void pause_mqtt(amqp::MqttId id, bool is_paused) override;
   void close_mqtt(amqp::MqttId id) override;
+  [[nodiscard]] std::uint32_t rules_version() const override { return shared_.rules_version; }
+  void ask_rules(amqp::MqttId id, std::string_view topics) override;
 
   // Returns null if the channel has ended.
   [[nodiscard]] Channel* change(amqp::MqttId id);

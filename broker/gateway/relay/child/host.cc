@@ -77,6 +77,8 @@ ByteView Host::turn(ByteView input, Instant now) {
 void Host::take(const Frame& frame) {
   if (frame.kind == Kind::kAlive) {
     encode(frame, shared_.output);
+  } else if (frame.kind == Kind::kRules) {
+    ++shared_.rules_version;
   } else if (frame.kind == Kind::kStop) {
     for (auto& [id, entry] : guests_) {
       wake(id, entry).take(frame);

@@ -8,13 +8,12 @@
 #include <utility>
 
 #include "base/check.h"
-#include "broker/login/kinds/fetch/files.h"
 
 namespace godwit::fetch {
 
 Result<Server> Server::load(const login::Definition& definition, std::string_view option,
-                            std::string_view url) {
-  auto parsed = connector::parse_url(url);
+                            std::string_view url, const outbound::Tls& tls) {
+  auto parsed = outbound::parse_url(url);
   if (!parsed) {
     return fail(Error{fmt::format("{} {}", option, parsed.error().text)});
   }
@@ -22,14 +21,8 @@ Result<Server> Server::load(const login::Definition& definition, std::string_vie
     return fail(
         Error{fmt::format("{} must begin with https:// or http://, and name no user", option)});
   }
-  auto texts = read_tls_files(definition);
-  if (!texts) {
-    return fail(texts.error());
-  }
-  return Server{std::move(*parsed), std::move(*texts), definition.timeout_seconds};
+  return Server{std::move(*parsed), tls, definition.timeout_seconds};
 }
-
-std::string Server::files_digest() const { return digest_of(tls); }
 
 Fetcher::Fetcher(const Server& server, const login::Desk& desk, std::size_t requests_max)
     : server_(server), desk_(desk), requests_max_(requests_max), multi_(transfer::make_multi()) {
@@ -47,7 +40,8 @@ RequestId Fetcher::start(Request request) {
   auto made = std::make_unique<transfer::Transfer>(server_.url, server_.timeout_seconds);
   Running& running = running_[made->handle()];
   running = {++last_id_, std::move(request), std::move(made)};
-  running.transfer->use_texts(server_.tls);
+  running.transfer->use(server_.tls);
+  running.transfer->trust_no_folder();
   running.transfer->request(running.request.headers, running.request.answer_bytes_max);
   if (running.request.body) {
     running.transfer->post(as_text(running.request.body->view()));

@@ -13,20 +13,20 @@
 #include <vector>
 
 #include "base/result.h"
-#include "broker/connector/kinds/transfer/transfer.h"
 #include "broker/login/authenticator.h"
+#include "broker/outbound/transfer/transfer.h"
 
 namespace godwit::fetch {
 
 struct Server {
-  connector::Url url;
-  transfer::Tls tls;  // These are the texts of the files.
+  outbound::Url url;
+  outbound::Tls tls;
   std::uint32_t timeout_seconds = 0;
 
-  // Checks the URL, which is the value of `option`, and the TLS files. It uses no network.
+  // Checks the URL, which is the value of `option`. It uses no network.
   [[nodiscard]] static Result<Server> load(const login::Definition& definition,
-                                           std::string_view option, std::string_view url);
-  [[nodiscard]] std::string files_digest() const;
+                                           std::string_view option, std::string_view url,
+                                           const outbound::Tls& tls);
 };
 
 struct Request {

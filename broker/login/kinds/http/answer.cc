@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/encoding/percent.h"
+#include "base/encoding/plain_text.h"
 #include "base/encoding/split.h"
 #include "broker/login/acceptance.h"
 #include "broker/login/claims.h"
@@ -42,12 +43,42 @@ json fields_of(const fetch::Response& response) {
   return login::parse_json(response.body).value_or(nullptr);
 }
 
-login::Answer answer_of_status(long status, bool has_token) {
+bool sounds_like_refusal(const std::string& text) {
+  constexpr std::string_view kSigns[] = {"deny",   "denied", "false",   "err",    "fail",
+                                         "unauth", "forbid", "invalid", "reject", "refus",
+                                         "wrong",  "not ",   "ignore",  "\"no\""};
+  const std::string lower = in_lower_case(text);
+  return std::ranges::any_of(
+      kSigns, [&](std::string_view sign) { return lower.find(sign) != std::string::npos; });
+}
+
+// Gives the answer of a service for EMQX 4 its result. Nobody gets in by a refusal in other words,
+// by broken JSON or by a proxy's page.
+void complete_bare_answer(const std::string& body, json& fields) {
+  if (fields.is_object()) {
+    json unknown = fields;
+    for (const char* name : {"roles", "acl", "is_superuser", "client_attrs", "clientid_override"}) {
+      unknown.erase(name);
+    }
+    fields.emplace("result",
+                   sounds_like_refusal(unknown.dump(-1, ' ', false, json::error_handler_t::replace))
+                       ? ""
+                       : "allow");
+  } else if (body.find_first_of("{[<=") == std::string::npos) {
+    std::string word = in_lower_case(body);
+    std::erase_if(word, [](char one) { return one <= ' ' || one == '"'; });
+    const bool denies = word == "0" || word == "no" || sounds_like_refusal(body);
+    fields = {{"result", word == "ignore" ? word : denies ? "deny" : "allow"}};
+  }
+}
+
+login::Answer answer_of_status(long status, const login::Definition& definition) {
   const std::string cause = fmt::format("the service answers with the status {}", status);
-  if (status == 401 && has_token) {
+  if (status == 401 && !definition.token_file.empty()) {
     return {Outcome::kUnavailable, cause + "; check token_file"};
   }
-  if (status == 401 || status == 403) {
+  if (status == 401 || status == 403 ||
+      (definition.accept_bare_200 && (status == 400 || status == 404))) {
     return {Outcome::kRefused, cause};
   }
   return {Outcome::kUnavailable, status / 100 == 3 ? cause + "; no redirect is followed" : cause};
@@ -61,12 +92,16 @@ login::Answer answer_of(const fetch::Response& response, const login::Definition
     return {.outcome = Outcome::kAccepted, .user_name = user_name};
   }
   if (response.status != 200) {
-    return answer_of_status(response.status, !definition.token_file.empty());
+    return answer_of_status(response.status, definition);
   }
-  const json fields = fields_of(response);
+  json fields = fields_of(response);
+  if (definition.accept_bare_200) {
+    complete_bare_answer(response.body, fields);
+  }
   if (!fields.is_object()) {
     return {Outcome::kUnavailable,
-            "the service's answer is neither a JSON object nor a form, or repeats a name"};
+            "the service's answer is neither a JSON object nor a form, or repeats a name (see "
+            "accept_bare_200)"};
   }
   const json result = fields.value("result", json());
   if (result == "allow") {

@@ -3,7 +3,6 @@
 #include <map>
 #include <utility>
 
-#include "broker/login/kinds/fetch/files.h"
 #include "broker/login/kinds/http/answer.h"
 #include "broker/login/kinds/http/body.h"
 
@@ -15,10 +14,10 @@ using login::Outcome;
 constexpr std::size_t kDefaultRequests = 32;
 
 struct Service {
-  login::Definition definition;
+  const login::Definition& definition;
   fetch::Server server;
   Body body;
-  std::string token;
+  const std::string& token;
 };
 
 class Caller {
@@ -97,12 +96,11 @@ class Caller {
 
 class HttpAuthenticator final : public login::Authenticator {
  public:
-  explicit HttpAuthenticator(Service service) : service_(std::move(service)) {}
+  HttpAuthenticator(const login::Definition& its, const outbound::Credentials& files,
+                    fetch::Server server, Body body)
+      : Authenticator(its, files),
+        service_{definition(), std::move(server), std::move(body), credentials().token} {}
 
-  [[nodiscard]] const login::Definition& definition() const override { return service_.definition; }
-  [[nodiscard]] std::string files_digest() const override {
-    return fetch::digest_of(service_.server.tls, service_.token);
-  }
   [[nodiscard]] std::size_t threads() const override { return 1; }
   void serve(login::Desk& desk) const override { Caller(service_, desk).run(); }
 
@@ -112,11 +110,12 @@ class HttpAuthenticator final : public login::Authenticator {
 
 }  // namespace
 
-Result<std::shared_ptr<const login::Authenticator>> load(const login::Definition& definition) {
+Result<std::shared_ptr<const login::Authenticator>> load(const login::Definition& definition,
+                                                         const outbound::Credentials& credentials) {
   if (definition.url.find("${") != std::string::npos) {
     return fail(Error{"url takes no placeholders; send the values in body"});
   }
-  auto server = fetch::Server::load(definition, "url", definition.url);
+  auto server = fetch::Server::load(definition, "url", definition.url, credentials.tls);
   if (!server) {
     return fail(server.error());
   }
@@ -124,12 +123,8 @@ Result<std::shared_ptr<const login::Authenticator>> load(const login::Definition
   if (!body) {
     return fail(body.error());
   }
-  auto token = fetch::read_secret("token_file", definition.token_file);
-  if (!token) {
-    return fail(token.error());
-  }
-  return std::make_shared<const HttpAuthenticator>(
-      Service{definition, std::move(*server), std::move(*body), std::move(*token)});
+  return std::make_shared<const HttpAuthenticator>(definition, credentials, std::move(*server),
+                                                   std::move(*body));
 }
 
 }  // namespace godwit::http_login

@@ -6,10 +6,9 @@
 #include <utility>
 #include <vector>
 
-#include "base/encoding/split.h"
 #include "broker/login/checks.h"
 #include "broker/login/claims.h"
-#include "broker/login/kinds/jwt/token.h"
+#include "broker/login/kinds/jwt/purpose.h"
 
 namespace godwit::jwt {
 namespace {
@@ -86,23 +85,6 @@ Result<std::uint64_t> check_times(const json& claims, double now) {
   return static_cast<std::uint64_t>(end);
 }
 
-// A missing claim is null. A path through something other than an object gives a value that no
-// reader accepts, because rules that are taken for missing could widen rights.
-const json& find_claim(const json& claims, std::string_view name) {
-  static const json kUnreadable(json::value_t::discarded);
-  if (claims.contains(name)) {
-    return member(claims, name);
-  }
-  const json* value = &claims;
-  for (const std::string_view step : split(name, '.')) {
-    if (!value->is_object() && !value->is_null()) {
-      return kUnreadable;
-    }
-    value = &member(*value, step);
-  }
-  return *value;
-}
-
 Result<void> read_terms(const json& claims, const login::Definition& definition,
                         access::GrantTerms& terms) {
   for (const std::string_view entry : definition.attribute_claims) {
@@ -121,9 +103,14 @@ Result<void> read_terms(const json& claims, const login::Definition& definition,
                        : login::read_rules(find_claim(claims, claim), claim, terms);
 }
 
-Judgement judge_claims(const json& claims, const login::Definition& definition, std::uint64_t now) {
-  if (!is_or_contains(member(claims, "aud"), definition.audience)) {
-    return refusal("the token's aud is missing or names another audience");
+Judgement judge_claims(const Token& token, const login::Definition& definition, std::uint64_t now) {
+  const json& claims = token.claims;
+  if (const auto fits = check_purpose(token, definition); !fits) {
+    return refusal(fits.error().text);
+  }
+  const Result<login::Binding> binding = binding_of(token);
+  if (!binding) {
+    return refusal(binding.error().text);
   }
   const Result<std::uint64_t> end = check_times(claims, static_cast<double>(now));
   if (!end) {
@@ -137,15 +124,15 @@ Judgement judge_claims(const json& claims, const login::Definition& definition, 
   if (const auto read = read_terms(claims, definition, terms); !read) {
     return refusal("the claim " + read.error().text);
   }
-  return {{Outcome::kAccepted, {}, *user, std::move(terms), *end}};
+  return {{Outcome::kAccepted, {}, *user, std::move(terms), *end, *binding}};
 }
 
 }  // namespace
 
 Result<void> check_attribute_claims(const login::Definition& definition) {
-  if (definition.attribute_claims.size() > access::kGrantEntriesMax) {
-    return fail(Error{"attribute_claims has more than " + std::to_string(access::kGrantEntriesMax) +
-                      " entries"});
+  if (definition.attribute_claims.size() > access::kGrantAttributesMax) {
+    return fail(Error{"attribute_claims has more than " +
+                      std::to_string(access::kGrantAttributesMax) + " entries"});
   }
   std::set<std::string_view> names;
   for (const std::string& entry : definition.attribute_claims) {
@@ -176,12 +163,18 @@ Judgement judge(std::string_view password, const login::Definition& definition, 
   if (issuer != definition.issuer) {
     return {{Outcome::kNotMine, "the token has another issuer"}};
   }
+  if (!has_audience(token, definition)) {
+    return {{.outcome = Outcome::kRefused,
+             .cause = "the token's " + definition.audience_claim +
+                      " is missing or names another audience",
+             .has_other_audience = true}};
+  }
   const std::optional<Judgement> unproven = check_signature(token, set);
   if (unproven && !unproven->may_need_newer_keys) {
     return *unproven;
   }
   // A token that its claims refuse is not worth a fetch.
-  Judgement by_claims = judge_claims(token.claims, definition, milliseconds_since_1970);
+  Judgement by_claims = judge_claims(token, definition, milliseconds_since_1970);
   if (unproven && by_claims.answer.outcome == Outcome::kAccepted) {
     return *unproven;
   }

@@ -78,6 +78,11 @@ Result<Key> read_pem_block(std::string_view block) {
 }
 
 Result<KeySet> read_any_form(std::string_view text) {
+  KeySet set;
+  if (is_der_key(text)) {
+    add_key(set, 1, Key::of_public(import_der(as_bytes(text))));
+    return set;
+  }
   if (const auto value = login::parse_json(text)) {
     return read_jwk_list(value->contains("kty") ? nlohmann::json::array({*value})
                                                 : member(*value, "keys"));
@@ -86,7 +91,6 @@ Result<KeySet> read_any_form(std::string_view text) {
   if (at == std::string_view::npos) {
     return fail(Error{"the file is neither PEM nor valid JSON"});
   }
-  KeySet set;
   for (; at != std::string_view::npos && set.first_flaw.empty();
        at = text.find(kPemBegin, at + 1)) {
     add_key(set, set.keys.size() + 1, read_pem_block(text.substr(at + kPemBegin.size())));
@@ -95,14 +99,11 @@ Result<KeySet> read_any_form(std::string_view text) {
 }
 
 bool looks_like_key_file(std::string_view text) {
-  const auto is_der = [](ByteView bytes) {
-    const Owned<EVP_PKEY, EVP_PKEY_free> key(import_der(bytes));
-    ERR_clear_error();
-    return key != nullptr;
-  };
   return text.find(kPemBegin) != std::string_view::npos ||
          text.find("\"kty\"") != std::string_view::npos || text.starts_with("ssh-rsa ") ||
-         is_der(as_bytes(text)) || is_der(from_base64_lines(text));
+         is_der_key(text) || is_der_key(as_text(from_base64_lines(text))) ||
+         // The last byte of DER may have been taken for a line end.
+         is_der_key(std::string(text) + '\n');
 }
 
 }  // namespace
@@ -136,19 +137,26 @@ Result<KeySet> read_key_file(std::string_view text) {
   return set;
 }
 
-Result<KeySet> read_secret_file(std::string_view text) {
-  if (looks_like_key_file(text)) {
+bool is_der_key(std::string_view bytes) {
+  const Owned<EVP_PKEY, EVP_PKEY_free> key(import_der(as_bytes(bytes)));
+  ERR_clear_error();
+  return key != nullptr;
+}
+
+Result<KeySet> read_secrets(const std::vector<std::string>& readings) {
+  if (std::ranges::any_of(readings, looks_like_key_file)) {
     return fail(
         Error{"the file holds a key and no plain secret; a public key belongs in key_file"});
   }
-  if (text.ends_with('\n')) {
-    text.remove_suffix(text.ends_with("\r\n") ? 2 : 1);
+  KeySet set;
+  for (const std::string& secret : readings) {
+    if (Result<Key> key = Key::of_secret(as_bytes(secret))) {
+      set.keys.push_back(std::move(*key));
+    } else if (set.keys.empty()) {
+      return fail(Error{"the secret " + key.error().text});
+    }
   }
-  Result<Key> key = Key::of_secret(as_bytes(text));
-  if (!key) {
-    return fail(Error{"the secret " + key.error().text});
-  }
-  return KeySet{{std::move(*key)}};
+  return set;
 }
 
 }  // namespace godwit::jwt

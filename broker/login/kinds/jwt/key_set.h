@@ -26,11 +26,13 @@ struct KeySet {
 // have no key.
 [[nodiscard]] Result<KeySet> read_jwks(std::string_view text);
 
-// Reads public keys and certificates as PEM, or a JWK, or a JWKS. Fails if any key is bad, or if
-// there is none.
+// Reads public keys and certificates as PEM, one of them as DER, or a JWK, or a JWKS. Fails if any
+// key is bad, or if there is none.
 [[nodiscard]] Result<KeySet> read_key_file(std::string_view text);
 
-// The secret is the text without one final line end. Fails if the text looks like a key file.
-[[nodiscard]] Result<KeySet> read_secret_file(std::string_view text);
+// Takes the readings of a secret's file. Fails if one looks like a key file, or the first is too
+// short.
+[[nodiscard]] Result<KeySet> read_secrets(const std::vector<std::string>& readings);
+[[nodiscard]] bool is_der_key(std::string_view bytes);
 
 }  // namespace godwit::jwt

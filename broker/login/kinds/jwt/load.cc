@@ -8,9 +8,8 @@
 #include <utility>
 
 #include "base/os/file.h"
-#include "base/os/user_file.h"
+#include "base/os/text_decode.h"
 #include "broker/login/kinds/fetch/fetcher.h"
-#include "broker/login/kinds/fetch/files.h"
 #include "broker/login/kinds/jwt/judge.h"
 #include "broker/login/kinds/jwt/verifier.h"
 
@@ -24,7 +23,7 @@ constexpr int kTokensInATurn = 32;
 struct KeySource {
   KeySet keys = {};
   std::optional<fetch::Server> provider = {};
-  std::string digest = {};
+  std::string key_file = {};  // This is the file's content.
 };
 
 // Returns false if the verifier has run out of work.
@@ -77,15 +76,14 @@ void serve_with_file(Verifier& verifier, const login::Desk& desk) {
 
 class JwtAuthenticator final : public login::Authenticator {
  public:
-  JwtAuthenticator(login::Definition definition, KeySource source)
-      : definition_(std::move(definition)), source_(std::move(source)) {}
+  JwtAuthenticator(const login::Definition& its, const outbound::Credentials& files,
+                   KeySource source)
+      : Authenticator(its, files, source.key_file), source_(std::move(source)) {}
 
-  [[nodiscard]] const login::Definition& definition() const override { return definition_; }
-  [[nodiscard]] std::string files_digest() const override { return source_.digest; }
   [[nodiscard]] std::size_t threads() const override { return 1; }
 
   void serve(login::Desk& desk) const override {
-    Verifier verifier(definition_, source_.keys, desk);
+    Verifier verifier(definition(), source_.keys, desk);
     if (source_.provider) {
       serve_with_provider(verifier, desk, *source_.provider);
     } else {
@@ -94,46 +92,53 @@ class JwtAuthenticator final : public login::Authenticator {
   }
 
  private:
-  login::Definition definition_;
   KeySource source_;
 };
 
-Result<KeySource> load_provider(const login::Definition& definition) {
-  const auto provider = fetch::Server::load(definition, "jwks_url", definition.jwks_url);
+Result<KeySource> load_provider(const login::Definition& definition, const outbound::Tls& tls) {
+  const auto provider = fetch::Server::load(definition, "jwks_url", definition.jwks_url, tls);
   if (!provider) {
     return fail(provider.error());
   }
-  return KeySource{.provider = *provider, .digest = provider->files_digest()};
+  return KeySource{.provider = *provider};
 }
 
-Result<KeySource> load_file(const login::Definition& definition) {
-  const bool is_secret = definition.key_file.empty();
-  const std::string option = is_secret ? "secret_file: " : "key_file: ";
-  const std::string& path = is_secret ? definition.secret_file : definition.key_file;
-  // A secret may be any bytes, so it is not decoded as a text.
-  const auto text =
-      is_secret ? os::read_file(path, kKeySetBytesMax) : os::read_text_file(path, kKeySetBytesMax);
-  if (!text) {
-    return fail(Error{option + text.error().text});
+Result<KeySource> load_key_file(const std::string& path) {
+  const auto bytes = os::read_file(path, kKeySetBytesMax);
+  if (!bytes) {
+    return fail(Error{"key_file: " + bytes.error().text});
   }
-  auto keys = is_secret ? read_secret_file(*text) : read_key_file(*text);
+  const auto text = is_der_key(*bytes) ? bytes : os::decode_text(*bytes);
+  auto keys = text ? read_key_file(*text) : fail(text.error());
   if (!keys) {
-    return fail(Error{option + path + ": " + keys.error().text});
+    return fail(Error{"key_file: " + path + ": " + keys.error().text});
   }
-  return KeySource{.keys = std::move(*keys), .digest = fetch::digest_of({}, *text)};
+  return KeySource{.keys = std::move(*keys), .key_file = *bytes};
+}
+
+Result<KeySource> load_secret(const std::string& path, const std::vector<std::string>& readings) {
+  auto keys = read_secrets(readings);
+  if (!keys) {
+    return fail(Error{"secret_file: " + path + ": " + keys.error().text});
+  }
+  return KeySource{.keys = std::move(*keys)};
 }
 
 }  // namespace
 
-Result<std::shared_ptr<const login::Authenticator>> load(const login::Definition& definition) {
+Result<std::shared_ptr<const login::Authenticator>> load(const login::Definition& definition,
+                                                         const outbound::Credentials& credentials) {
   if (const auto checked = check_attribute_claims(definition); !checked) {
     return fail(checked.error());
   }
-  auto source = definition.jwks_url.empty() ? load_file(definition) : load_provider(definition);
+  auto source = !definition.jwks_url.empty() ? load_provider(definition, credentials.tls)
+                : definition.key_file.empty()
+                    ? load_secret(definition.secret_file, credentials.signing_keys)
+                    : load_key_file(definition.key_file);
   if (!source) {
     return fail(source.error());
   }
-  return std::make_shared<const JwtAuthenticator>(definition, std::move(*source));
+  return std::make_shared<const JwtAuthenticator>(definition, credentials, std::move(*source));
 }
 
 }  // namespace godwit::jwt

@@ -10,6 +10,6 @@ namespace godwit::jwt {
 
 // An error names the option whose file or address is unusable.
 [[nodiscard]] Result<std::shared_ptr<const login::Authenticator>> load(
-    const login::Definition& definition);
+    const login::Definition& definition, const outbound::Credentials& credentials);
 
 }  // namespace godwit::jwt

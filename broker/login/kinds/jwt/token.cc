@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/encoding/base64.h"
+#include "base/encoding/split.h"
 #include "broker/login/claims.h"
 
 namespace godwit::jwt {
@@ -71,6 +72,21 @@ bool is_or_contains(const nlohmann::json& value, std::string_view text) {
     return each.is_string() && each.get_ref<const std::string&>() == text;
   };
   return value.is_array() ? std::any_of(value.begin(), value.end(), equals) : equals(value);
+}
+
+const nlohmann::json& find_claim(const nlohmann::json& claims, std::string_view name) {
+  static const nlohmann::json kUnreadable(nlohmann::json::value_t::discarded);
+  if (claims.contains(name)) {
+    return member(claims, name);
+  }
+  const nlohmann::json* value = &claims;
+  for (const std::string_view step : split(name, '.')) {
+    if (!value->is_object() && !value->is_null()) {
+      return kUnreadable;
+    }
+    value = &member(*value, step);
+  }
+  return *value;
 }
 
 }  // namespace godwit::jwt

@@ -36,4 +36,8 @@ struct Token {
 // Returns whether `value` is that text, or a list that contains it.
 [[nodiscard]] bool is_or_contains(const nlohmann::json& value, std::string_view text);
 
+// A missing claim is null. A path through something other than an object gives a value that no
+// reader accepts, because rules that are taken for missing could widen rights.
+[[nodiscard]] const nlohmann::json& find_claim(const nlohmann::json& claims, std::string_view name);
+
 }  // namespace godwit::jwt

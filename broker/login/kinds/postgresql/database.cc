@@ -9,16 +9,11 @@
 namespace godwit::sql_login {
 namespace {
 
-using connector::Fault;
-using postgresql::Reply;
-
-constexpr const char* kStatementName = "login";
-constexpr const char* kSetUpSession = R"(
-select set_config('statement_timeout', $1, false), set_config('bytea_output', 'hex', false),
-  set_config('tcp_keepalives_idle', '30', false))";
+using outbound::Fault;
+using pq::Reply;
 
 // The prepared statement is gone, or a column has changed its type.
-bool is_stale(const postgresql::ServerError& error) {
+bool is_stale(const pq::ServerError& error) {
   return error.state == "26000" || error.state == "0A000";
 }
 
@@ -44,37 +39,47 @@ Result<void, Fault> Database::open() {
 }
 
 Result<void, Fault> Database::connect_and_prepare() {
-  postgresql::Connection& connection = connection_.emplace(target_, *this);
-  if (auto opened = connection.open(); !opened) {
+  pq::Connection& connection = connection_.emplace(target_, *this);
+  // The server gives up first, so that a slow query is not mistaken for a dead connection.
+  const std::string timeout = std::to_string(std::uint64_t{target_.timeout_seconds} * 800);
+  if (auto opened = connection.open({{"statement_timeout", timeout + "::text"},
+                                     {"bytea_output", "'hex'"},
+                                     {"tcp_keepalives_idle", "'30'"}});
+      !opened) {
     return opened;
   }
-  // The server gives up first, so that a slow query is not mistaken for a dead connection.
-  connection.query(kSetUpSession, {std::to_string(std::uint64_t{target_.timeout_seconds} * 800)});
-  connection.prepare(kStatementName, query_);
-  connection.describe(kStatementName);
+  statement_.types.clear();
+  connection.apply_settings();
+  connection.describe(statement_);
   const auto description = connection.demand("prepare the query");
   if (!description) {
     return fail(description.error());
   }
-  if (const auto fits = check_shape(*description); !fits) {
+  if (const auto fits = check_shape(description->types, description->columns); !fits) {
     return fail(Fault{fits.error().text});
   }
-  takes_client_id_ = description->types.size() == 2;
+  statement_.types = description->types;
   return {};
 }
 
 Result<Reply, Fault> Database::run(const access::Credentials& credentials) {
-  postgresql::Values values{*credentials.user_name};
-  if (takes_client_id_) {
+  pq::Values values{*credentials.user_name};
+  if (statement_.types.size() == 2) {
     values.add(credentials.client_id, false);
   }
-  connection_->execute(kStatementName, values);
+  connection_->apply_settings();
+  connection_->execute(statement_, values);
   auto reply = connection_->exchange();
   if (!reply || (reply->error && is_stale(*reply->error))) {
     connection_.reset();
   }
   if (reply && reply->error) {
     return fail(Fault{reply->error->without_data().text});
+  }
+  // Behind a pooler, the columns of `select *` follow the table without an error.
+  if (const auto fits = reply ? check_shape(statement_.types, reply->columns) : Result<void>();
+      !fits) {
+    return fail(Fault{fits.error().text});
   }
   return reply;
 }

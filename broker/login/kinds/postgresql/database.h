@@ -5,38 +5,35 @@
 #include <optional>
 #include <string>
 
-#include "broker/connector/kinds/postgresql/connection.h"
 #include "broker/login/authenticator.h"
+#include "broker/outbound/pq/connection.h"
 
 namespace godwit::sql_login {
 
-class Database final : public postgresql::Waiter {
+class Database final : public pq::Waiter {
  public:
-  // All three outlive the database.
-  Database(const postgresql::Target& target, const std::string& query, const login::Desk& desk)
-      : target_(target), query_(query), desk_(desk) {}
+  // The target and the desk outlive the database.
+  Database(const pq::Target& target, const std::string& query, const login::Desk& desk)
+      : target_(target), statement_(query), desk_(desk) {}
 
   [[nodiscard]] bool is_open() const { return connection_.has_value(); }
-  [[nodiscard]] Result<void, connector::Fault> open();
+  [[nodiscard]] Result<void, outbound::Fault> open();
   // The database must be open. If an earlier connection has become useless, the query runs once
   // more on a new one.
-  [[nodiscard]] Result<postgresql::Reply, connector::Fault> look_up(
-      const access::Credentials& credentials);
+  [[nodiscard]] Result<pq::Reply, outbound::Fault> look_up(const access::Credentials& credentials);
 
   [[nodiscard]] bool wait(Instant until, std::span<pollfd> others) override;
   [[nodiscard]] Instant now() const override { return desk_.now(); }
 
  private:
-  [[nodiscard]] Result<void, connector::Fault> connect_and_prepare();
+  [[nodiscard]] Result<void, outbound::Fault> connect_and_prepare();
   // Drops the connection if it cannot serve the next login.
-  [[nodiscard]] Result<postgresql::Reply, connector::Fault> run(
-      const access::Credentials& credentials);
+  [[nodiscard]] Result<pq::Reply, outbound::Fault> run(const access::Credentials& credentials);
 
-  const postgresql::Target& target_;
-  const std::string& query_;
+  const pq::Target& target_;
+  pq::Statement statement_;
   const login::Desk& desk_;
-  std::optional<postgresql::Connection> connection_;
-  bool takes_client_id_ = false;
+  std::optional<pq::Connection> connection_;
 };
 
 }  // namespace godwit::sql_login

@@ -3,7 +3,6 @@
 #include <atomic>
 #include <utility>
 
-#include "broker/login/kinds/fetch/files.h"
 #include "broker/login/kinds/postgresql/database.h"
 #include "broker/login/kinds/postgresql/row.h"
 #include "broker/mqtt/text/utf8.h"
@@ -18,19 +17,16 @@ constexpr std::size_t kConnectionsMax = 64;  // Each takes a thread.
 
 class SqlAuthenticator final : public login::Authenticator {
  public:
-  SqlAuthenticator(login::Definition definition, postgresql::Target target, std::string digest)
-      : definition_(std::move(definition)),
-        target_(std::move(target)),
-        digest_(std::move(digest)) {}
+  SqlAuthenticator(const login::Definition& its, const outbound::Credentials& files,
+                   pq::Target target)
+      : Authenticator(its, files), target_(std::move(target)) {}
 
-  [[nodiscard]] const login::Definition& definition() const override { return definition_; }
-  [[nodiscard]] std::string files_digest() const override { return digest_; }
   [[nodiscard]] std::size_t threads() const override {
-    return definition_.requests_max == 0 ? kDefaultConnections : definition_.requests_max;
+    return definition().requests_max == 0 ? kDefaultConnections : definition().requests_max;
   }
 
   void serve(login::Desk& desk) const override {
-    Database database(target_, definition_.query, desk);
+    Database database(target_, definition().query, desk);
     // A thread connects before it takes a question, which another thread may be able to answer.
     while (await_question(database, desk)) {
       ++working_;
@@ -84,21 +80,20 @@ class SqlAuthenticator final : public login::Authenticator {
     if (desk.is_stopping()) {
       return {Outcome::kUnavailable, "the authenticator is stopping"};
     }
-    login::Answer answer = reply ? answer_of(*reply, definition_, credentials)
+    login::Answer answer = reply ? answer_of(*reply, definition(), credentials)
                                  : login::Answer{Outcome::kUnavailable, reply.error().text};
     desk.report(answer.outcome == Outcome::kUnavailable ? answer.cause : "");
     return answer;
   }
 
-  login::Definition definition_;
-  postgresql::Target target_;
-  std::string digest_;
+  pq::Target target_;
   mutable std::atomic<std::size_t> working_ = 0;  // These threads have or open a connection.
 };
 
 }  // namespace
 
-Result<std::shared_ptr<const login::Authenticator>> load(const login::Definition& definition) {
+Result<std::shared_ptr<const login::Authenticator>> load(const login::Definition& definition,
+                                                         const outbound::Credentials& credentials) {
   const std::string& query = definition.query;
   if (query.find("$1") == std::string::npos || query.find('\0') != std::string::npos) {
     return fail(
@@ -109,32 +104,21 @@ Result<std::shared_ptr<const login::Authenticator>> load(const login::Definition
     return fail(Error{"requests_max may be at most " + std::to_string(kConnectionsMax) +
                       " for PostgreSQL"});
   }
-  auto url = connector::parse_url(definition.url);
+  auto url = outbound::parse_url(definition.url);
   if (!url) {
     return fail(Error{"url " + url.error().text});
   }
-  const auto texts = fetch::read_tls_files(definition);
-  if (!texts) {
-    return fail(texts.error());
-  }
-  const auto password = fetch::read_secret("password_file", definition.password_file);
-  if (!password) {
-    return fail(password.error());
-  }
-  postgresql::Target target{.url = std::move(*url),
-                            .password = *password,
-                            .ca_file = definition.ca_file,
-                            .certificate_file = definition.certificate_file,
-                            .key_file = definition.certificate_key_file,
-                            .application_name = "godwit login " + definition.name,
-                            .must_write = false,
-                            .timeout_seconds = definition.timeout_seconds,
-                            .answer_bytes_max = kResultBytesMax};
-  if (const auto settings = postgresql::settings_of(target); !settings) {
+  pq::Target target{.url = std::move(*url),
+                    .password = credentials.password,
+                    .tls = credentials.tls,
+                    .application_name = "godwit login " + definition.name,
+                    .must_write = false,
+                    .timeout_seconds = definition.timeout_seconds,
+                    .answer_bytes_max = kResultBytesMax};
+  if (const auto settings = pq::settings_of(target, {}); !settings) {
     return fail(Error{settings.error().text});
   }
-  return std::make_shared<const SqlAuthenticator>(definition, std::move(target),
-                                                  fetch::digest_of(*texts, *password));
+  return std::make_shared<const SqlAuthenticator>(definition, credentials, std::move(target));
 }
 
 }  // namespace godwit::sql_login

@@ -1,4 +1,4 @@
-// Makes an authenticator that asks PostgreSQL. It reads the named files, and uses no network.
+// Makes an authenticator that asks PostgreSQL. It uses no network.
 #pragma once
 
 #include <memory>
@@ -9,6 +9,6 @@
 namespace godwit::sql_login {
 
 [[nodiscard]] Result<std::shared_ptr<const login::Authenticator>> load(
-    const login::Definition& definition);
+    const login::Definition& definition, const outbound::Credentials& credentials);
 
 }  // namespace godwit::sql_login

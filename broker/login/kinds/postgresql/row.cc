@@ -23,8 +23,8 @@ namespace {
 
 using login::Outcome;
 using nlohmann::json;
-using postgresql::Reply;
-using postgresql::TypeId;
+using pq::Reply;
+using pq::TypeId;
 
 // These numbers are fixed in PostgreSQL's table pg_type.
 constexpr TypeId kBoolean = 16;
@@ -45,7 +45,7 @@ struct Cell {
 
 // Returns nothing for NULL and for a column that the query lacks.
 std::optional<Cell> cell_of(const Reply& reply, std::string_view name) {
-  const auto column = std::ranges::find(reply.columns, name, &postgresql::Column::name);
+  const auto column = std::ranges::find(reply.columns, name, &pq::Column::name);
   const auto at = static_cast<std::size_t>(column - reply.columns.begin());
   if (column == reply.columns.end() || column->is_null) {
     return std::nullopt;
@@ -138,17 +138,16 @@ Result<bool> password_fits(const Reply& reply, const login::Definition& definiti
 
 }  // namespace
 
-Result<void> check_shape(const Reply& description) {
-  if (description.types.empty() || description.types.size() > 2) {
+Result<void> check_shape(std::span<const pq::TypeId> types, std::span<const pq::Column> columns) {
+  if (types.empty() || types.size() > 2) {
     return fail(Error{"the query must take $1 as the user name, and may take $2 as the client id"});
   }
   // As integers, "7" and "007" would share a row, and one of them would escape a ban of the other.
-  if (std::ranges::any_of(description.types,
-                          [](TypeId type) { return type != kText && type != kVarchar; })) {
+  if (std::ranges::any_of(types, [](TypeId type) { return type != kText && type != kVarchar; })) {
     return fail(Error{"the query must take its parameters as text, as in `where id::text = $1`"});
   }
   std::set<std::string_view> seen;
-  for (const postgresql::Column& column : description.columns) {
+  for (const pq::Column& column : columns) {
     if (std::ranges::count(kColumns, column.name) == 0 || !seen.insert(column.name).second) {
       return fail(
           Error{fmt::format("the query's column {} is repeated, or none of {}",

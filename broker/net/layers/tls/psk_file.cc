@@ -6,6 +6,7 @@
 #include <charconv>
 #include <utility>
 
+#include "base/encoding/plain_text.h"
 #include "base/encoding/split.h"
 #include "base/os/user_file.h"
 #include "broker/mqtt/text/utf8.h"
@@ -55,11 +56,39 @@ Result<Bytes> psk_of_digits(std::string_view digits) {
   return key;
 }
 
-Result<void> add_psk_line(std::string_view line, PreSharedKeys& keys) {
+// `echo … >> FILE` continues a last line that has no line end. The rest then looks like an identity
+// with a colon, or like a comment.
+bool has_inner_key(std::string_view text, std::size_t key_digits, std::size_t letters_behind) {
+  const std::size_t least = std::clamp<std::size_t>(key_digits, 8, 32);
+  const std::vector<std::string_view> parts = split(text, ':');
+  return parts.size() > 1 &&
+         std::any_of(parts.begin() + 1, parts.end(), [&](std::string_view part) {
+           part = without_outer_spaces(part);
+           part.remove_prefix(part.starts_with("0x") ? 2 : 0);
+           return part.size() >= least + letters_behind &&
+                  part.find_first_not_of("0123456789abcdefABCDEF") >= least;
+         });
+}
+
+std::string doubt_about_psk_line(std::string_view identity, const Bytes& key,
+                                 std::string_view comment) {
+  if (has_inner_key(identity, 2 * key.size(), 1) || has_inner_key(comment, 2 * key.size(), 0)) {
+    return "two lines seem to be joined, because a second key stands in this one";
+  }
+  if (identity.find('"') != std::string_view::npos || identity.starts_with('\'')) {
+    return "the quotes are a part of the identity, and a client has to send them";
+  }
+  const std::string_view odd = odd_character_in(identity);
+  return odd.empty() ? "" : "a client has to send exactly this identity, but " + std::string(odd);
+}
+
+// Returns what is doubtful about a line that it has added.
+Result<std::string> add_psk_line(std::string_view line, PreSharedKeys& keys) {
   const std::size_t first_colon = line.find(':');
   if (first_colon == std::string_view::npos) {
     return fail(Error{"the colon is missing; a line has the form identity:key"});
   }
+  const std::string_view whole = line;
   line = line.substr(0, std::min(line.find(" #", first_colon), line.find("\t#", first_colon)));
   // An identity may have colons, as urn:imei:490154203237518 has.
   const std::size_t colon = line.rfind(':');
@@ -80,12 +109,13 @@ Result<void> add_psk_line(std::string_view line, PreSharedKeys& keys) {
   if (keys.emplace(identity, *key).first->second != *key) {
     return fail(Error{"an earlier line gives this identity another key; remove one of the two"});
   }
-  return {};
+  return doubt_about_psk_line(identity, *key, whole.substr(line.size()));
 }
 
 }  // namespace
 
-Result<PreSharedKeys, Problems> parse_psk_file(std::string_view text, const std::string& name) {
+Result<PreSharedKeys, Problems> parse_psk_file(std::string_view text, const std::string& name,
+                                               std::vector<std::string>* doubts) {
   PreSharedKeys keys;
   Problems problems;
   const std::vector<std::string_view> lines = split(text, '\n');
@@ -94,8 +124,10 @@ Result<PreSharedKeys, Problems> parse_psk_file(std::string_view text, const std:
     if (line.empty() || line.starts_with('#')) {
       continue;
     }
-    if (const Result<void> added = add_psk_line(line, keys); !added) {
+    if (const auto added = add_psk_line(line, keys); !added) {
       problems.push_back(Error{fmt::format("{}:{}: {}", name, at + 1, added.error().text)});
+    } else if (!added->empty() && doubts != nullptr && doubts->size() < kPskProblemsMax) {
+      doubts->push_back(fmt::format("{}:{}: {}", name, at + 1, *added));
     }
   }
   if (!problems.empty()) {
@@ -104,12 +136,13 @@ Result<PreSharedKeys, Problems> parse_psk_file(std::string_view text, const std:
   return keys;
 }
 
-Result<PreSharedKeys, Problems> read_psk_file(const std::string& file) {
+Result<PreSharedKeys, Problems> read_psk_file(const std::string& file,
+                                              std::vector<std::string>& doubts) {
   const Result<std::string> text = os::read_text_file(file, kPskFileBytesMax);
   if (!text) {
     return fail(Problems{text.error()});
   }
-  return parse_psk_file(*text, file);
+  return parse_psk_file(*text, file, &doubts);
 }
 
 }  // namespace godwit::net

@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include <vector>
 #include "base/result.h"
 #include "broker/net/layers/tls/tls_settings.h"
 
@@ -14,9 +15,10 @@ namespace godwit::net {
 inline constexpr std::size_t kPskIdentityBytesMax = 256;
 inline constexpr std::size_t kPskBytesMax = 512;
 
-// An error names the file and the line. It quotes nothing, because any part may be a key.
-[[nodiscard]] Result<PreSharedKeys, Problems> parse_psk_file(std::string_view text,
-                                                             const std::string& name);
-[[nodiscard]] Result<PreSharedKeys, Problems> read_psk_file(const std::string& file);
+// An error or doubt names the file and the line. It quotes nothing, because any part may be a key.
+[[nodiscard]] Result<PreSharedKeys, Problems> parse_psk_file(
+    std::string_view text, const std::string& name, std::vector<std::string>* doubts = nullptr);
+[[nodiscard]] Result<PreSharedKeys, Problems> read_psk_file(const std::string& file,
+                                                            std::vector<std::string>& doubts);
 
 }  // namespace godwit::net

@@ -112,7 +112,7 @@ void use_certificate(SSL_CTX* context, const TlsCertificate& settings, Problems&
 }
 
 void trust(SSL_CTX* context, const TlsText& ca, bool for_clients, Problems& problems) {
-  auto certificates = parse_certificates(ca);
+  auto certificates = for_clients ? parse_certificates(ca) : parse_bundle(ca);
   if (!certificates) {
     note(problems, certificates.error());
     return;

@@ -6,6 +6,8 @@
 
 #include <string_view>
 
+#include <array>
+#include "base/encoding/base64.h"
 #include "base/encoding/hex.h"
 #include "broker/access/bans.h"
 #include "broker/mqtt/text/utf8.h"
@@ -111,6 +113,11 @@ std::string proven_chain(const SSL* connection) {
     chain.append(i == 0 ? "" : " ")
         .append(
             certificate_id(issuer_hash(X509_get_issuer_name(one)), X509_get0_serialNumber(one)));
+  }
+  std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};
+  if (!chain.empty() && X509_digest(SSL_get0_peer_certificate(connection), EVP_sha256(),
+                                    digest.data(), nullptr) == 1) {
+    chain.append(access::kThumbprintMark).append(to_base64(std::as_bytes(std::span(digest))));
   }
   return chain;
 }

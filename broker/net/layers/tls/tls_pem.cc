@@ -30,6 +30,9 @@ std::string what_it_holds(std::string_view pem) {
   if (line.find("-----END") != std::string_view::npos) {
     return "; its line ends are lost, for BEGIN and END stand in one line";
   }
+  if (at > 0 && pem[at - 1] != '\n') {
+    return "; a quote or other text stands in front of -----BEGIN";
+  }
   const std::string label(line.substr(0, std::min(line.find('-'), kLabelBytesMax)));
   return "; it begins with a block of the kind " + label +
          (label == "PKCS7" ? ", which `openssl pkcs7 -print_certs -in FILE` converts" : "");
@@ -83,6 +86,10 @@ std::string take_openssl_error() {
 
 Result<std::vector<OpensslPointer<X509>>> parse_certificates(const TlsText& text) {
   return parse_all<X509>(text, "certificate", PEM_read_bio_X509);
+}
+
+Result<std::vector<OpensslPointer<X509>>> parse_bundle(const TlsText& text) {
+  return parse_all<X509>(text, "certificate", PEM_read_bio_X509_AUX);
 }
 
 Result<std::vector<OpensslPointer<X509_CRL>>> parse_crls(const TlsText& text) {

@@ -13,8 +13,10 @@
 
 namespace godwit::net {
 
-// Both functions return at least one object, or an error.
+// These functions return at least one object, or an error.
 [[nodiscard]] Result<std::vector<OpensslPointer<X509>>> parse_certificates(const TlsText& text);
+// This one also reads the blocks TRUSTED CERTIFICATE, which some systems have in their bundles.
+[[nodiscard]] Result<std::vector<OpensslPointer<X509>>> parse_bundle(const TlsText& text);
 [[nodiscard]] Result<std::vector<OpensslPointer<X509_CRL>>> parse_crls(const TlsText& text);
 [[nodiscard]] Result<OpensslPointer<EVP_PKEY>> parse_key(const TlsText& text,
                                                          const std::string& password);

@@ -7,23 +7,49 @@ const kBatchLettersMax = 64_000;
 
 /** @typedef {{line: number, name: string, hash: string, secret?: string}} ListedUser */
 
-/** @type {(text: string, draws: boolean) => ListedUser[]} */
+// These follow broker/cli/ctl/user_list.cc. Tables with further columns are left to the command.
+const kSeparatorLine = /^"?sep=.?[",;\s]*$/i;
+const kHeadingLine = new RegExp('^(name|user(name|id)?|login|id|clientid|device(id|name)?|' +
+  'serial(number)?|mac(address)?|thing(name)?|imei|iccid|(dev)?eui|uuid|hostname|email|client|' +
+  'benutzer(name)?)s?([,;\t](password|(password)?hash))?[,;\t]*$', 'i');
+const kMacAddress = /^(([0-9a-f]{2}:){7}|([0-9a-f]{2}:){5})[0-9a-f]{2}(?=:|$)/i;
+const kTwoColumns = /^"?([^,;\t"$]+)"?\s*[,;\t]\s*"?((\$|SCRAM-|pbkdf2_)[^"]*?)"?[,;\t]*$/;
+
+/** @type {(file: File) => Promise<string>} */
+async function text_of_file(file) {
+  const bytes = new Uint8Array(await file.arrayBuffer());
+  const is_little = bytes[0] === 0xFF || bytes[1] === 0;
+  const is_big = bytes[0] === 0xFE || bytes[0] === 0;
+  return new TextDecoder(is_big ? 'utf-16be' : is_little ? 'utf-16le' : 'utf-8').decode(bytes);
+}
+
+/** @type {(text: string, draws: boolean) => {users: ListedUser[], heading: string}} */
 function read_user_list(text, draws) {
+  if (/^\s*[[{][ \t]*["'{}[\]\r\n]/.test(text) || /^[^#\n]*password_hash"?[,;\t]"?\w/.test(text)) {
+    throw new Problem('For JSON and the tables of EMQX, use godwit ctl users import.');
+  }
   const names = new Set();
-  return text.split('\n').flatMap((row, at) => {
-    if (/^\s*(#\s.*|#[^:]*)?$/s.test(row)) return [];
-    const [first, ...rest] = row.trim().split(':');
-    const [name, hash] = [first.trim(), rest.join(':').replace(/\s#.*/, '').trim()];
+  let heading = '';
+  const users = text.split(/\r*\n|\r/).flatMap((whole, at) => {
+    const row = whole.replace(/^[,;\s]+|(?<![,;\s])[,;\s]+$/g, '').replace(kTwoColumns, '$1:$2')
+      .replace(/^"([^"]*)"$/, '$1');
+    if (/^(#\s.*|#[^:]*)?$/s.test(row) || kSeparatorLine.test(whole)) return [];
+    if (names.size === 0 && kHeadingLine.test(row.replace(/["_ -]/g, ''))) heading ||= row;
+    if (row === heading) return [];
+    const first = kMacAddress.exec(row)?.[0] ?? row.split(':')[0];
+    const rest = row.slice(first.length);
+    const [name, hash] = [first.trim(), rest.slice(1).replace(/\s#.*/, '').trim()];
     const fault = (names.has(name) && 'repeats a name') ||
       ((/^#|["\uFFFD]/.test(name) || kHidden.test(name)) &&
         'has a name with # in front, a quote, or a character that is invisible or not UTF-8') ||
       (!hash && !draws && 'is no NAME:HASH') ||
-      (!rest.length && /[\s,;$|]/.test(name) &&
+      (!rest.length && /[\s,;$|]|E\+|^[<[']|^[-=+_.`{}()\]]+$/.test(name) &&
         'may have several columns. Put a colon behind a name that is meant so');
     if (fault) throw new Problem(`Line ${at + 1} ${fault}.`);
     names.add(name);
     return {line: at + 1, name, hash};
   });
+  return {users, heading};
 }
 
 /**
@@ -109,7 +135,7 @@ const import_button = (reloading) => button('Import', () => {
       if ((file?.size ?? lines.length) > kImportBytesMax) {
         throw new Problem(`Above ${size(kImportBytesMax)}, use godwit ctl users import.`);
       }
-      const users = read_user_list(await file?.text() ?? lines, !!draws);
+      const {users, heading} = read_user_list(file ? await text_of_file(file) : lines, !!draws);
       if (users.length === 0) throw new Problem('The list has no user.');
       for (const user of users.filter((one) => !one.hash)) {
         proceed();
@@ -117,7 +143,8 @@ const import_button = (reloading) => button('Import', () => {
       }
       const {message} = await send_users(users, {check: true, replace: !!replace}, proceed);
       proceed();
-      confirm_import(users, !!replace, message, reloading);
+      const note = heading && ` "${heading}" is taken for a heading.`;
+      confirm_import(users, !!replace, message + note, reloading);
     },
   });
 }, {disabled: !may('all')});

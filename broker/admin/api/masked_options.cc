@@ -1,0 +1,69 @@
+#include "broker/admin/api/masked_options.h"
+
+#include <algorithm>
+#include <array>
+#include "broker/access/lines.h"
+#include "broker/admin/agent/json_values.h"
+
+namespace godwit::admin {
+namespace {
+
+constexpr const char* kMaskedPath = "/***";
+
+// SQL can hold a key only in quotes, which may be dollars, or in a comment.
+bool has_quoted_text(std::string_view sql) {
+  for (auto at = sql.find('$'); at != std::string_view::npos; at = sql.find('$', at + 1)) {
+    if (sql.find_first_of("0123456789", at) != at + 1) {
+      return true;
+    }
+  }
+  return std::ranges::any_of(std::array{"'", "--", "/*"}, [&](const char* mark) {
+    return sql.find(mark) != std::string_view::npos;
+  });
+}
+
+}  // namespace
+
+std::string masked_definition(const std::string& definition) {
+  Json options = Json::parse(definition, nullptr, false);
+  if (!options.contains("url") || !options["url"].is_string()) {
+    return definition;
+  }
+  const auto url = options["url"].get<std::string>();
+  const std::size_t path = url.find_first_of("/?", url.find("://") + 3);
+  options["url"] = path == std::string::npos ? url : url.substr(0, path) + kMaskedPath;
+  if (options.contains("statement") && has_quoted_text(text_of(options["statement"]))) {
+    options["statement"] = "***";
+  }
+  return text_of(options);
+}
+
+bool is_masked(const std::string& definition) {
+  const Json options = Json::parse(definition, nullptr, false);
+  const auto text = [&](const char* name) {
+    return options.contains(name) && options.at(name).is_string()
+               ? options.at(name).get<std::string>()
+               : "";
+  };
+  return text("url").ends_with(kMaskedPath) || text("statement") == "***";
+}
+
+std::string masked_configuration(std::string_view toml) {
+  std::string masked;
+  access::Lines lines(toml);
+  for (std::string_view line; lines.next(line); masked += '\n') {
+    const std::string_view option = line.substr(0, line.find(" = "));
+    const std::string_view rest = line.substr(option.size());
+    const bool is_harmless =
+        rest.empty() || rest.starts_with(R"( = "")") || rest.starts_with(" = []") ||
+        ((option == "query" || option == "statement") && !has_quoted_text(rest));
+    if (!may_hold_key(option) || is_harmless) {
+      masked += line;
+    } else {
+      masked.append(option).append(rest.starts_with(" = [") ? R"( = ["***"])" : R"( = "***")");
+    }
+  }
+  return masked;
+}
+
+}  // namespace godwit::admin

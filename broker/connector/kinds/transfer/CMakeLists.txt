@@ -1,5 +1,0 @@
-add_room(transfer
-  SOURCES transfer.cc
-  HEADERS transfer.h
-  MAY_USE base connector
-  PACKAGES CURL::libcurl fmt::fmt)
