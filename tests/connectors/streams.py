@@ -38,6 +38,14 @@ class StreamTest(ConnectorTest):
         self.godwit.wait_for_error(NAME, text)
         self.godwit.wait(lambda: "blocked" in self.ctl("connectors", "show", NAME), f"a block by {text}")
 
+    def expect_each_to_work(self, configs):
+        for number, config in enumerate(configs):
+            self.godwit.stop()
+            self.start(config)
+            self.ctl("connectors", "test", NAME)
+            self.godwit.publish(numbered([number]))
+            self.expect(range(number + 1))
+
     def wait_for_two_more_faults(self):
         enough = len(self.godwit.events("connector_failed")) + 2
         self.godwit.wait(lambda: len(self.godwit.events("connector_failed")) >= enough, "two more attempts")

@@ -15,6 +15,7 @@ from connectors.streams import NAME, ODD_BYTES, ODD_TEXT, BothKinds, StreamTest
 from connectors.targets import kafka
 from connectors.targets.kafka_front import PASSWORD, USER, Front
 from connectors.traffic import number_of, numbered
+from files.forms import odd_passwords, odd_tls_files
 from kit.certificates import Authority
 
 
@@ -130,6 +131,16 @@ class Faults(MockTest):
         self.start(self.secure(certificate_file=own.certificate, key_file=own.key))
         self.godwit.publish(numbered([0]))
         self.expect([0])
+
+    def test_odd_password_files_are_read_as_meant(self):
+        self.tls_front.mechanism = "PLAIN"
+        file = self.godwit.write("kafka.secret", PASSWORD + "\n")
+        self.expect_each_to_work(self.secure(user=USER, **odd) for odd in odd_passwords(file))
+
+    def test_odd_tls_files_are_read_as_meant(self):
+        self.tls_front.tls.verify_mode = ssl.CERT_REQUIRED
+        own = self.authority.issue_client(USER)
+        self.expect_each_to_work(self.secure(**odd) for odd in odd_tls_files(self.authority, own))
 
     def test_a_topic_that_is_missing_or_denied_keeps_the_backlog(self):
         self.cluster.fail_topic(self.target, kafka.UNKNOWN_TOPIC)

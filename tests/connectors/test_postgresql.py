@@ -13,6 +13,7 @@ from connectors.kills import KillsOut
 from connectors.proxy import Proxy, Server
 from connectors.targets.postgresql import PASSWORD, Postgresql
 from connectors.traffic import numbered
+from files.forms import odd_passwords, odd_tls_files
 from kit.broker import readable, run
 from kit.certificates import Authority
 
@@ -28,18 +29,18 @@ class PostgresqlTest(ConnectorTest):
             PostgresqlTest.authority = Authority(folder)
             PostgresqlTest.server = unittest.enterModuleContext(Postgresql(self.authority))
             unittest.addModuleCleanup(setattr, PostgresqlTest, "server", None)
-        self.sql = self.server.sql
+        self.sql, self.port = self.server.sql, self.server.port
         self.sql("drop schema public cascade; create schema public; grant usage on schema public to public;"
                  + example("postgresql.md", language="sql"))
         self.secret = self.make_folder() / "secret"
         self.secret.touch(0o600)
-        self.secret.write_text(PASSWORD)
+        self.secret.write_text(PASSWORD + "\n")
 
-    def config(self, through=None, **options):
-        url = f"postgresql://godwit@127.0.0.1:{through.port}/iot?sslmode=disable" if through else self.server.url
+    def config(self, through=None, name="db", **options):
+        url = "postgresql://godwit@127.0.0.1:" + (f"{through.port}/iot?sslmode=disable" if through else f"{self.port}/iot")
         options = {"url": url, "password_file": str(self.secret), "out": ["telemetry/#"], "parameters": ["id", "payload"],
                    "statement": "insert into readings (id, value) values ($1, $2)"} | options
-        return connector("db", "postgresql", **{name: value for name, value in options.items() if value is not None})
+        return connector(name, "postgresql", **{key: value for key, value in options.items() if value is not None})
 
     def start(self, more="", **options):
         self.godwit = self.start_godwit(more + self.config(**options))
@@ -56,18 +57,18 @@ class PostgresqlTest(ConnectorTest):
         self.godwit.publish(messages)
         self.command("ctl", "connectors", "resume", "db")
 
-    def numbers(self):
-        return [row[0] for row in self.server.rows("select value->'n' from readings order by xmin::text::bigint, ctid")]
+    def numbers(self, table="readings"):
+        return [row[0] for row in self.server.rows(f"select value->'n' from {table} order by xmin::text::bigint, ctid")]
 
-    def expect(self, numbers):
+    def expect(self, numbers, table="readings"):
         """The last number is written last, so any repeat of another is there by then."""
-        self.godwit.wait(lambda: numbers[-1] in self.numbers(), f"the row {numbers[-1]}")
-        self.assertEqual(self.numbers(), list(numbers))
+        self.godwit.wait(lambda: numbers[-1] in self.numbers(table), f"the row {numbers[-1]}")
+        self.assertEqual(self.numbers(table), list(numbers))
 
 
 class Rows(PostgresqlTest):
     def test_the_example_of_the_page_works(self):
-        config = example("postgresql.md", {"db.example": f"localhost:{self.server.port}"})
+        config = example("postgresql.md", {"db.example": f"localhost:{self.port}"})
         self.godwit = self.start_godwit(config, files={"db.secret": PASSWORD + "\n"})
         self.godwit.wait_until_up("archive")
         self.godwit.publish(numbered([3]))
@@ -131,7 +132,7 @@ class Rows(PostgresqlTest):
 
 class ExactlyOnce(PostgresqlTest):
     def test_a_lost_reply_to_a_commit_repeats_nothing(self):
-        proxy = self.enterContext(Proxy(self.server.port))
+        proxy = self.enterContext(Proxy(self.port))
         self.start(through=proxy, timeout_seconds=600)
         client = self.client(self.godwit.port)
         for first, qos in [(0, 1), (2, 0)]:
@@ -157,11 +158,11 @@ class ExactlyOnce(PostgresqlTest):
         has_cut = threading.Event()
 
         def withhold_one_commit(client):
-            with socket.create_connection(("127.0.0.1", self.server.port)) as server:
+            with socket.create_connection(("127.0.0.1", self.port)) as server:
                 while data := (source := readable([client, server], None)[0]).recv(1 << 16):
                     if b'{"n"' in data and not has_cut.is_set():
                         has_cut.set()
-                        server.sendall(data.partition(b"commit")[0])
+                        server.sendall(data.partition(b"commit\0")[0])
                         server.recv(1)
                         return
                     (server if source is client else client).sendall(data)
@@ -240,7 +241,7 @@ class Faults(PostgresqlTest):
             self.godwit.publish(numbered([0]))
         finally:
             self.server.start()
-        proxy = self.enterContext(Proxy(self.server.port))
+        proxy = self.enterContext(Proxy(self.port))
         self.godwit.reload(self.config(through=proxy, timeout_seconds=2))
         self.godwit.wait(lambda: proxy.connections, "the new connection")
         self.expect([0])
@@ -275,12 +276,24 @@ class Faults(PostgresqlTest):
             self.godwit.reload(self.config(**options))
             self.godwit.wait_for_error("db", text)
             self.godwit.wait(lambda: "blocked" in self.command("ctl", "connectors", "show", "db"), f"a block by {text}")
-        self.sql("create user certified in role godwit")
+        self.sql("drop user if exists certified; create user certified in role godwit")
         own = self.authority.issue_client("certified")
         self.godwit.reload(self.config(url=self.server.url.replace("godwit@", "certified@"), password_file=None,
                                        ca_file=self.authority.certificate, certificate_file=own.certificate, key_file=own.key))
         self.expect([0])
         self.assertNotIn("hidden", self.godwit.log())
+
+    def test_odd_files_are_read_as_meant(self):
+        self.sql("drop user if exists certified; create user certified in role godwit")
+        certified = {"url": self.server.url.replace("godwit@", "certified@"), "password_file": None}
+        logins = [certified | files for files in odd_tls_files(self.authority, self.authority.issue_client("certified"))]
+        self.start()
+        for options in logins + odd_passwords(self.secret):
+            with self.subTest(options):
+                self.godwit.reload(self.config(**options))
+                self.command("ctl", "connectors", "test", "db")
+        self.godwit.publish(numbered([0]))
+        self.expect([0])
 
     def test_a_backlog_passes_although_a_full_batch_would_take_too_long(self):
         self.start(statement="insert into readings (id, value) select $1, $2 from pg_sleep(0.05)", timeout_seconds=1)

@@ -10,6 +10,7 @@ from connectors.proxy import Proxy
 from connectors.streams import NAME, ODD_BYTES, ODD_TEXT, BothKinds, StreamTest
 from connectors.targets.rabbitmq import PASSWORD, PAYLOAD_BYTES_MAX, USER, Queue, RabbitMq
 from connectors.traffic import number_of, numbered
+from files.forms import odd_passwords, odd_tls_files
 
 
 @functools.cache
@@ -116,6 +117,13 @@ class Faults(RabbitMqTest):
         self.start(self.secure(password_file="", certificate_file=own.certificate, key_file=own.key))
         self.godwit.publish(numbered([0]))
         self.expect([0])
+
+    def test_odd_password_files_are_read_as_meant(self):
+        self.expect_each_to_work(self.sending(**odd) for odd in odd_passwords(self.password_file))
+
+    def test_odd_tls_files_are_read_as_meant(self):
+        own = server().authority.issue_client(USER)
+        self.expect_each_to_work(self.secure(password_file="", **odd) for odd in odd_tls_files(server().authority, own))
 
     def test_a_missing_exchange_or_binding_keeps_the_backlog(self):
         self.start(self.sending(exchange="late"))

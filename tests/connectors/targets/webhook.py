@@ -28,6 +28,7 @@ class Request:
     headers: email.message.Message
     body: bytes
     messages: list
+    certificate: dict | None  # This is the client's.
 
 
 def payload_of(message):
@@ -44,7 +45,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
         if len(body) < size:
             return
         parsed = json.loads(body)
-        answer = self.server.take(Request(self.path, self.headers, body, parsed if isinstance(parsed, list) else [parsed]))
+        shown = self.connection.getpeercert() if isinstance(self.connection, ssl.SSLSocket) else None
+        answer = self.server.take(Request(self.path, self.headers, body, parsed if isinstance(parsed, list) else [parsed], shown))
         if answer == HANG:
             self.rfile.read()
         else:
