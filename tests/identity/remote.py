@@ -1,5 +1,7 @@
 """The tests of login services and of databases share these checks."""
 
+import json
+
 from identity.harness import NOT_AUTHORIZED, UNAVAILABLE, IdentityTest
 from kit import mqtt_packets as mqtt
 from kit.raw_client import RawClient
@@ -7,6 +9,15 @@ from kit.raw_client import RawClient
 NAME = "registry"
 SECRET = "correct horse"
 RULES = "deny everyone publish locked\nallow role sensor publish sites/%{site}/#\n"
+FORM = "application/x-www-form-urlencoded"
+
+
+def response(body, status=200, kind="application/json", head=""):
+    return f"HTTP/1.1 {status} X\r\nContent-Type: {kind}\r\n{head}Content-Length: {len(body)}\r\n\r\n{body}".encode()
+
+
+def allow(**fields):
+    return response(json.dumps({"result": "allow"} | fields))
 
 
 class RemoteTest(IdentityTest):

@@ -77,7 +77,7 @@ class Chain(RemoteTest):
         godwit = self.start_godwit(self.jwt(roles_claim="roles"))
         for user, cause in [("$connector", "reserved"), ("a\nb", "plain text"), ("a\0b", "plain text"), ("x" * 257, "256")]:
             self.token_refused(godwit, cause, user)
-        self.token_refused(godwit, "more than 32", roles=[str(number) for number in range(33)])
+        self.token_refused(godwit, "more than 256", roles=[str(number) for number in range(257)])
         self.token_refused(godwit, "8192 bytes", site="x" * 8192)
 
     def test_topic_characters_refuse_a_login_or_match_nothing(self):

@@ -4,6 +4,7 @@ import json
 import subprocess
 import unittest
 
+from connectors.targets.webhook import Webhook
 from identity.harness import IdentityTest, authenticator, listener
 from identity.tokens import AUDIENCE, ISSUER, JwksServer, Signer, jwks
 from kit import coap, tls_client
@@ -199,6 +200,37 @@ class CoapLogins(GatewayTest):
         self.assertEqual({send_block(tag, 0) for tag in range(1025)}, {"2.31"})
         self.assertEqual([send_block(0, 1), send_block(1, 1), send_block(1, 1), send_block(1, 3)], ["4.08", "2.31", "2.31", "4.08"])
         self.assertGreater(self.godwit.metric("godwit_coap_logins_dropped_total"), 0)
+
+
+class BusyDevice(GatewayTest):
+    WINDOW, COUNT = 16, 300
+
+    def post_without_a_pause(self, device, target, numbers, kind):
+        """Keeps WINDOW requests open, and returns the codes of the responses in the order of the requests."""
+        tokens, codes = [], {}
+        for number in numbers:
+            tokens.append(device.send(device.message(coap.POST, target, b"%d" % number, kind)).token)
+            while len(tokens) - len(codes) >= (1 if number == numbers[-1] else self.WINDOW):
+                response = device.acknowledge(device.receive())
+                if response.code != coap.EMPTY:
+                    codes[response.token] = response.code
+        return [codes[token] for token in tokens]
+
+    def test_new_logins_lose_no_request_and_keep_the_order_until_the_service_denies(self):
+        service = self.enterContext(Webhook())
+        self.godwit = self.start_godwit(SETTINGS + LISTENERS + authenticator("service", "http", url=service.url, cache_seconds=0),
+                                        rules=RULES, users={"ann": SECRET})
+        reader, numbers = self.login(self.godwit, "ann", SECRET), range(self.COUNT)
+        reader.subscribe("open/t", qos=1)
+        for kind in (coap.CON, coap.NON):
+            service.answer = 204
+            device, target = self.device().prove(), "/ps/open/t" + self.handle("any", f"?user=pump{kind}")
+            self.assertEqual(set(self.post_without_a_pause(device, target, numbers, kind)), {"2.04"})
+            self.assertEqual([int(reader.receive_message().payload) for _ in numbers], list(numbers))
+            service.answer = 403
+            self.assertEqual(set(self.post_without_a_pause(device, target, range(2 * self.WINDOW), kind)), {"4.01"})
+            reader.publish("open/t", b"mark", qos=1)
+            self.assertEqual(reader.receive_message().payload, b"mark")
 
 
 if __name__ == "__main__":

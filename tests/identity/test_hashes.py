@@ -73,7 +73,7 @@ class Hashes(IdentityTest):
         bad = [BCRYPT[:-1], BCRYPT[:-1] + "!", BCRYPT.replace("$04", "$15"), BCRYPT.replace("$04", "$03"),
                BCRYPT.replace("$2b", "$2x"), "$sha256$suffix$$", f"$sha256$suffix$${digest}ab", f"$sha256$middle$${digest}",
                f"$sha256$prefix$?${digest}", f"$sha256$prefix${b64(bytes(129))}${digest}", f"$pbkdf2-sha256$0$${digest}",
-               f"$pbkdf2-sha256$1000001$${digest}", "$pbkdf2-sha256$1$$ab", f"$pbkdf2-sha512$1$${digest * 2}ab"]
+               f"$pbkdf2-sha256$5000001$${digest}", "$pbkdf2-sha256$1$$ab", f"$pbkdf2-sha512$1$${digest * 2}ab"]
         done = self.with_file(lines_of(dict(enumerate(bad)))).check()
         self.assertNotEqual(done.returncode, 0)
         for name, text in enumerate(bad):

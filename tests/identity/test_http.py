@@ -8,19 +8,9 @@ import unittest
 from connectors.proxy import Server
 from connectors.targets.webhook import HANG, Webhook
 from identity.harness import UNAVAILABLE, authenticator, example, listener
-from identity.remote import NAME, RULES, SECRET, RemoteTest
+from identity.remote import FORM, NAME, RULES, SECRET, RemoteTest, allow, response
 from kit import mqtt_packets as mqtt
 from kit.certificates import Authority
-
-FORM = "application/x-www-form-urlencoded"
-
-
-def response(body, status=200, kind="application/json", head=""):
-    return f"HTTP/1.1 {status} X\r\nContent-Type: {kind}\r\n{head}Content-Length: {len(body)}\r\n\r\n{body}".encode()
-
-
-def allow(**fields):
-    return response(json.dumps({"result": "allow"} | fields))
 
 
 class HttpTest(RemoteTest):
@@ -70,7 +60,7 @@ class Answers(HttpTest):
         godwit = self.start_godwit(self.config() + self.config("next", url=following.url), anonymous=True)
         for self.service.answer, cause in [
                 (response('{"result":"deny"}'), "denies"), (401, "401"), (403, "403"),
-                (allow(acl=[{"permission": "deny", "action": "all", "topic": "a", "qos": [1]}]), "qos"),
+                (allow(acl=[{"permission": "deny", "action": "all", "topic": "a", "qos": [3]}]), "qos"),
                 (allow(acl=SECRET), "acl"), (allow(roles=[1]), "roles"), (allow(is_superuser="no"), "is_superuser"),
                 (allow(client_attrs=SECRET), "client_attrs"), (allow(client_attrs={"a": [SECRET]}), "client_attrs"),
                 (allow(client_attrs={"site": "#"}), "#"), (allow(expire_at=0), "expired"), (allow(expire_at=-1), "expire_at"),

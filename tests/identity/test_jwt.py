@@ -139,13 +139,13 @@ class Tokens(JwtTest):
         self.godwit = self.start_godwit(config, anonymous=True)
         self.login(self.godwit)
         self.accepts(self.signer.token(exp=253_402_300_799)).ping()
-        with_qos = [{"permission": "allow", "action": "all", "topic": "#", "qos": [0]}]
+        with_qos = [{"permission": "allow", "action": "all", "topic": "#", "qos": [3]}]
         for claims, cause in (
                 ({"exp": None}, "no end"), ({"seconds": -1}, "expired"), ({"nbf": 2**33}, "not valid yet"),
                 ({"iss": None}, "no issuer"), ({"aud": None}, "aud"), ({"aud": ["other"]}, "aud"),
                 ({"sub": ""}, "claim sub"), ({"sub": "a\0b"}, "user name"), ({"sub": "a/b"}, "user name"),
                 ({"site": "+"}, "attribute"), ({"site": "#"}, "attribute"), ({"acl": with_qos}, "claim acl"),
-                ({"roles": [str(n) for n in range(33)]}, "more than 32"), ({"more": "x" * 20_000}, "16384 bytes")):
+                ({"roles": [str(n) for n in range(257)]}, "more than 256"), ({"more": "x" * 20_000}, "16384 bytes")):
             with self.subTest(cause):
                 self.refuses(self.signer.token(**claims), cause)
         self.refuses(self.signer.token() + "==", "base64url")

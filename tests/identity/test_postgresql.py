@@ -6,6 +6,7 @@ import unittest
 
 from connectors.proxy import Proxy, Server
 from connectors.targets.postgresql import PASSWORD, Postgresql
+from files.forms import odd_passwords, odd_tls_files
 from identity.harness import BAD_CREDENTIALS, UNAVAILABLE, authenticator, example
 from identity.remote import NAME, RULES, SECRET, RemoteTest
 from kit import mqtt_packets as mqtt
@@ -109,7 +110,7 @@ class Logins(RemoteTest):
 
     def test_wrong_queries_servers_and_certificates(self):
         own = self.authority.issue_client("certified")
-        self.sql("create user certified; grant select on devices to certified")
+        self.sql("drop user if exists certified; create user certified; grant select on devices to certified")
         godwit = self.start(url=self.server.url.replace("godwit@", "certified@"), password_file=None,
                             ca_file=self.authority.certificate, certificate_file=own.certificate, certificate_key_file=own.key)
         self.login(godwit, "pump", SECRET)
@@ -131,6 +132,15 @@ class Logins(RemoteTest):
                 self.unavailable(godwit, cause)
         self.assert_not_logged(godwit, PASSWORD)
         self.assert_not_logged(godwit, self.sql("select password_hash from devices"))
+
+    def test_odd_files_are_read_as_meant(self):
+        self.sql("drop user if exists certified; create user certified in role godwit")
+        own = self.authority.issue_client("certified")
+        certified = {"url": self.server.url.replace("godwit@", "certified@"), "password_file": None}
+        logins = [certified | files for files in odd_tls_files(self.authority, own, "certificate_key_file")]
+        for options in logins + odd_passwords(self.make_godwit().write("password", PASSWORD + "\n")):
+            with self.subTest(options):
+                self.login(self.start(**options), "pump", SECRET)
 
     def test_a_stale_connection_refuses_nobody(self):
         proxy = self.enterContext(Proxy(self.server.port))
@@ -190,7 +200,7 @@ class Logins(RemoteTest):
     def test_mistakes_in_the_configuration(self):
         for options, text in [({"query": "select ${username}"}, "write $1"), ({"requests_max": 65}, "at most 64"),
                               ({"password_file": "missing"}, "password_file"),
-                              ({"ca_file": "database-password"}, "must hold certificates")]:
+                              ({"ca_file": "database-password"}, "holds no certificate")]:
             self.assert_bad_config(self.config(**options), text, FILES)
 
 

@@ -101,7 +101,7 @@ class OneNode(Logins, AdminOfOne):
             said = self.import_users(f"a\n{line}\n", "--secrets", "secrets", code=2)
             self.assertIn("list:2: ", said)
             self.assertNotIn("plain-secret", said)
-        self.assertIn("heading", self.import_users("Username\na\n", "--secrets", "secrets", code=2))
+        self.assertIn("heading", self.import_users("All our users\na\n", "--secrets", "secrets", code=2))
         self.assertIn("--secrets", self.import_users("a\n", code=2))
         self.assertIn("second column", self.import_users("a,plain\n", code=2))
         self.assertIn("no users", self.import_users("# nobody\n", code=2))

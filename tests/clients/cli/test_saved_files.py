@@ -1,23 +1,16 @@
 """Files from editors, shells, containers and Mosquitto are read, or refused with the cause."""
 
-import base64
-import hashlib
 import pathlib
 import subprocess
 import unittest
 
+from files.forms import mosquitto_line
 from kit import certificates
 from kit.broker import DEADLINE_SECONDS, environment, program, run, table
 from kit.raw_client import RawClient
 from kit.tls_broker import OPEN, TlsTest, listener
 
 ACCESS = table("access", password_file="passwords", rules_file="rules")
-
-
-def mosquitto_line(user, password):
-    salt = user.encode().ljust(12, b".")
-    digest = hashlib.pbkdf2_hmac("sha512", password.encode(), salt, 101)
-    return f"{user}:$7$101${base64.b64encode(salt).decode()}${base64.b64encode(digest).decode()}\n"
 
 
 def passwd(*arguments, password=b"", wrapper=()):
@@ -131,26 +124,6 @@ class SavedFiles(TlsTest):
             done = self.check_config((OPEN + table("connectors", files_folder=folder)).encode())
             self.assertEqual(done.returncode, 0, done.stderr)
             self.assertRegex(done.stderr, warning)
-
-    def test_der_and_a_chain_that_begins_with_its_ca(self):
-        der = certificates.Certificate(str(self.folder / "a.cer"), str(self.folder / "a.der"))
-        for kind, source, to in (("x509", self.server.certificate, der.certificate),
-                                 ("pkey", self.server.key, der.key)):
-            certificates.openssl(kind, "-in", source, "-outform", "DER", "-out", to)
-        chain = self.folder / "ca-first.pem"
-        text = pathlib.Path(self.authority.certificate).read_text() + self.server.text()
-        chain.write_bytes(text.replace("\n", "\r\n").encode("utf-16-be"))
-        broker = self.start_tls(listener(der),
-                                listener(certificates.Certificate(str(chain), self.server.key)))
-        for port in broker.ports_of("tls"):
-            self.check_served(self.client(port))
-
-    def test_a_pkcs12_bundle_is_named(self):
-        bundle = str(self.folder / "server.pfx")
-        certificates.openssl("pkcs12", "-export", "-in", self.server.certificate, "-inkey",
-                             self.server.key, "-passout", "pass:x", "-out", bundle)
-        config = OPEN + listener(certificates.Certificate(bundle, self.server.key))
-        self.assertIn("`openssl pkcs12 -in", self.check_config(config.encode()).stderr)
 
     def test_escape_codes_do_not_reach_the_terminal(self):
         (self.folder / "passwords").write_bytes(b"\xc2\x9b2J\x9b:x\n")

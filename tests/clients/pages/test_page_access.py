@@ -3,6 +3,7 @@
 import base64
 import unittest
 
+from identity.user_lists import EMQX_CSV, HASHES, MAC, NAMES, PASSWORDS, hash_of
 from kit.administration import AdminOfOne
 from page import ROWS, WithPage
 
@@ -101,6 +102,32 @@ class PageAccessTest(WithPage, AdminOfOne):
         self.assertEqual([self.login(*lines[at].split(":")) for at in (0, 1099, 1100)], [0, 0, 0])
         page.do({"Search": "1099"}, "Show")
         page.expect("meter-1099", "1 row,")
+
+    def check_list(self, text, encoding="utf-8"):
+        """Returns what the dialog says after the check of a file."""
+        page, file = self.page, self.broker.folder / "list"
+        file.write_bytes(text.encode(encoding))
+        page.load(f"{self.url}#/users")
+        page.do("Import", "Draw secrets for names without a hash")
+        page.attach(file)
+        page.click("Check")
+        page.wait(lambda: " added" in page.text("dialog") or page.text("dialog .fault"), "the check")
+        return page.text("dialog")
+
+    def test_an_import_takes_no_heading_for_a_user(self):
+        self.begin("users")
+        for text in NAMES + HASHES:
+            with self.subTest(text):
+                self.assertIn("2 added", self.check_list(text, "utf-8-sig"))
+        self.assertIn("3 added", self.check_list(f"{HASHES[0]}{MAC},{hash_of('secret')}\r\n", "utf-16"))
+        self.page.click("Store users")
+        self.page.expect("The users are stored: 3 added")
+        self.assertEqual([self.login(*one) for one in (PASSWORDS | {MAC: "secret"}).items()], [0] * 3)
+
+    def test_an_import_leaves_json_and_the_tables_of_emqx_to_the_command(self):
+        self.begin("users")
+        for text in '[\n  "kitchen",\n  "porch"\n]\n', '[{"user_id": "kitchen"}]', EMQX_CSV:
+            self.assertIn("EMQX, use godwit ctl users import", self.check_list(text))
 
     def test_a_rule_is_added_edited_and_removed(self):
         self.begin("rules")
