@@ -126,7 +126,7 @@ class Answers(WebhookTest):
         self.godwit.wait_for_error("hook", "answers 401")
         self.godwit.wait(lambda: "blocked" in self.ctl("show", "hook").stdout, "the state")
         self.godwit.write("token", "hidden-new\r\nAdded: 1")
-        self.godwit.wait_for_error("hook", "token_file must hold one line")
+        self.godwit.wait_for_error("hook", "token: must hold one line")
         self.godwit.write("token", "hidden-new\n")
         self.expect(range(3))
 

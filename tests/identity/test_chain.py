@@ -78,7 +78,7 @@ class Chain(RemoteTest):
         for user, cause in [("$connector", "reserved"), ("a\nb", "plain text"), ("a\0b", "plain text"), ("x" * 257, "256")]:
             self.token_refused(godwit, cause, user)
         self.token_refused(godwit, "more than 256", roles=[str(number) for number in range(257)])
-        self.token_refused(godwit, "8192 bytes", site="x" * 8192)
+        self.token_refused(godwit, "16384 bytes", site="x" * 16384)
 
     def test_topic_characters_refuse_a_login_or_match_nothing(self):
         rules = "deny everyone any open/%{site}/lock\nallow everyone any open/#\nallow everyone any s/%{site}\nallow everyone any u/%u"

@@ -70,12 +70,12 @@ class GatewayTest(IdentityTest):
 
 
 class Tokens(GatewayTest):
-    def test_a_large_token_has_the_rights_of_its_user_and_none_of_a_client_id(self):
+    def test_a_large_token_has_the_rights_of_its_user_who_stands_in_for_the_client_id(self):
         self.start()
         token = self.token(**LARGE)
         handle, sender = self.handle(token, "?user=thing2") + "&client=thing2", self.amqp(token, "thing2").sender()
         allowed, denied = (200, "2.04", "accepted"), (403, "4.03", f"rejected {UNAUTHORIZED}")
-        for topic, expected in (("u/thing1", allowed), ("u/thing2", denied), ("d/thing1", denied), ("d/thing2", denied)):
+        for topic, expected in (("u/thing1", allowed), ("u/thing2", denied), ("d/thing1", allowed), ("d/thing2", denied)):
             self.assertEqual((self.status(token, topic), self.code(handle, topic), sender.send(b"x", address=topic)), expected)
         self.assertEqual(self.code("?client=thing2"), "4.01")
 

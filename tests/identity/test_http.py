@@ -188,7 +188,7 @@ class Faults(HttpTest):
             godwit.reload(self.config(**right | wrong))
             self.unavailable(godwit, "certificate")
         self.assertEqual((len(self.service.requests), misnamed.requests), (1, []))
-        self.assert_bad_config(self.config(**right | {"certificate_file": other.certificate}), "must be a pair")
+        self.assert_bad_config(self.config(**right | {"certificate_file": other.certificate}), "is not the key of the certificate")
         for text in ["", SECRET, own.text() + own.text()[:200]]:
             self.assert_bad_config(self.config(ca_file="ca"), "must hold certificates", {"ca": text})
 

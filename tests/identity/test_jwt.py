@@ -178,7 +178,8 @@ class Files(JwtTest):
                 ("key_file", self.signer.key.export_to_pem(True, None), "private key"),
                 ("key_file", jwk.JWK.generate(kty="RSA", size=1024).export_to_pem(), "1024 bits"),
                 ("key_file", jwk.JWK.generate(kty="EC", crv="secp256k1").export_to_pem(), "curve other than"),
-                ("secret_file", b"\n", "fewer than 32 bytes"),
+                ("secret_file", b"\n", "is empty"),
+                ("secret_file", b"short\n", "fewer than 32 bytes"),
                 ("secret_file", Signer("RS256").key.export_to_pem(), "belongs in key_file")):
             with self.subTest(cause):
                 command = self.make_godwit(table(**{option: self.file("bad", content)})).nodes[0].command

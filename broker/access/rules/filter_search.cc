@@ -79,19 +79,10 @@ class FilterSearch {
   bool would_evade(const Request& packet) {
     packet_ = &packet;
     has_denied_ = true;
-    const auto search_in = [&](const Pattern& part) { search(part, {true}); };
     for (const Permission& rule : own_) {
-      if (rule.applies_to(packet) == rule.applies_to(Action::kSubscribe)) {
-        continue;
+      if (rule.applies_to(packet) != rule.applies_to(Action::kSubscribe)) {
+        for_parts(wanted_, rule, [&](const Pattern& part) { search_against(rule, part); });
       }
-      for_parts(wanted_, rule, [&](const Pattern& part) {
-        search_in(part);
-        for (const Permission& other : own_) {
-          if (other.allow != rule.allow && !has_seen(true)) {
-            for_parts(part, other, search_in);
-          }
-        }
-      });
     }
     return has_seen(true);
   }
@@ -177,6 +168,16 @@ class FilterSearch {
                    ask(part, pattern, [](const RuleSet::Verdict& /*one*/) {});
                    return has_seen(verdict);
                  });
+    }
+  }
+
+  // Searches a rule's part, alone and where a rule of the grant says the opposite.
+  void search_against(const Permission& rule, const Pattern& part) {
+    search(part, {true});
+    for (const Permission& other : own_) {
+      if (other.allow != rule.allow && !has_seen(true)) {
+        for_parts(part, other, [&](const Pattern& both) { search(both, {true}); });
+      }
     }
   }
 

@@ -164,7 +164,9 @@ class FullQueues(MembersTest):
 
     def test_no_client_writes_a_letter(self):
         [node] = self.start_with_tables(1)
-        self.assertEqual(self.connected(node, "").publish("$dead/expired/t", qos=1), NOT_AUTHORIZED)
+        writer = self.connected(node, "")
+        # Clients keep the topics until the first reservation is stored.
+        wait_until(lambda: writer.publish("$dead/expired/t", qos=1) == NOT_AUTHORIZED, "the reservation")
         with RawClient(node.ports.mqtt) as client:
             self.assertEqual(client.connect(will=mqtt.Will("$dead/expired/t", b"")).reason, NOT_AUTHORIZED)
 

@@ -55,12 +55,19 @@ auto ask_about_user(const Call& call, const std::string& name) {
   return call.ask(RecordQuestion{StoredAccess::key_of(kUserRecord, name), "", name});
 }
 
-// A user who has left the password file may have connections, of which no shard knows.
-bool may_be_connected(const Call& call, const std::string& name) {
+// A user who has left the password file may have sessions, or connections of which no shard knows.
+Outcome<void> require_remains(const Call& call, const std::string& name) {
+  const auto is_left = has_sessions(call, name);
+  if (!is_left || *is_left) {
+    return is_left ? Outcome<void>() : fail(is_left.error());
+  }
   const auto gathered = ask_about_user(call, name);
-  return !gathered.missing.empty() || std::ranges::any_of(gathered.replies, [](const auto& one) {
-    return one.second.serves_user;
-  });
+  if (std::ranges::any_of(gathered.replies,
+                          [](const auto& one) { return one.second.serves_user; })) {
+    return {};
+  }
+  return problem(kNotFound,
+                 "This node knows no user of this name." + sentences_about(gathered.missing));
 }
 
 // Returns true if every node says so.
@@ -121,10 +128,8 @@ Outcome<Done> remove_user(const Call& call) {
   const std::string name = call.text("name");
   const std::shared_ptr<const AccessState> access = call.host().access();
   if (access->file_users->find(name) == nullptr && !access->stored.users().find(name)) {
-    const auto is_left = has_sessions(call, name);
-    if (!is_left.value_or(false) && !may_be_connected(call, name)) {
-      return is_left ? problem(kNotFound, "This node knows no user of this name.")
-                     : fail(is_left.error());
+    if (auto found = require_remains(call, name); !found) {
+      return fail(std::move(found.error()));
     }
   }
   return change_user(call, name, "", "The user is removed and disconnected.");
