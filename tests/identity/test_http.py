@@ -190,7 +190,7 @@ class Faults(HttpTest):
         self.assertEqual((len(self.service.requests), misnamed.requests), (1, []))
         self.assert_bad_config(self.config(**right | {"certificate_file": other.certificate}), "is not the key of the certificate")
         for text in ["", SECRET, own.text() + own.text()[:200]]:
-            self.assert_bad_config(self.config(ca_file="ca"), "a broken certificate" if text else "holds no certificate", {"ca": text})
+            self.assert_bad_config(self.config(ca_file="ca"), "a broken certificate" if "BEGIN" in text else "holds no certificate", {"ca": text})
 
     def test_mistakes_in_the_configuration(self):
         for options, text in [({"body": [SECRET]}, "entry 1"), ({"body": ["a=b", "c=${cert}"]}, "entry 2"),

@@ -52,8 +52,8 @@ bool sounds_like_refusal(const std::string& text) {
       kSigns, [&](std::string_view sign) { return lower.find(sign) != std::string::npos; });
 }
 
-// Gives the answer of a service for EMQX 4 its result. Nobody gets in by a refusal in other words,
-// by broken JSON or by a proxy's page.
+// Gives the answer of a service for EMQX 4 its result. Its status decides; the look at the body
+// only catches the usual words of refusal, broken JSON and a proxy's page.
 void complete_bare_answer(const std::string& body, json& fields) {
   if (fields.is_object()) {
     json unknown = fields;
