@@ -3,7 +3,7 @@
 //
 // A certificate is named by its id, ISSUER:SERIAL, where ISSUER is OpenSSL's hash of the issuer's
 // name. A chain is a text with such ids, separated by blanks, which begins with the client's own.
-// Its last word is kThumbprintMark and the SHA-256 of that certificate in base64.
+// A chain ends with " sha256=" and the SHA-256 hash of the client's certificate, in base64.
 //
 // The object is immutable once it is shared with other threads. The class is pure, and its copies
 // share their entries.
