@@ -93,7 +93,10 @@ void Leader::continue_transfer(Self& self) {
     transfer_.reset();  // A configuration change removed the target.
     return;
   }
-  if (target->match() != self.log.last().index && !planted(Mutant::kTransferInHaste)) {
+  // The entry that ends a joint configuration would follow, and the target would lose its election.
+  const bool lacks_entries =
+      target->match() != self.log.last().index || self.configuration().joint();
+  if (lacks_entries && !planted(Mutant::kTransferInHaste)) {
     return;
   }
   transfer_->asked = true;
