@@ -13,7 +13,7 @@ add_room(base
           encoding/percent.h encoding/plain_text.h encoding/siphash.h encoding/split.h
           encoding/edge_ids.h encoding/web_page.h
           telemetry/log.h telemetry/metrics.h telemetry/per_second.h telemetry/sampler.h
-          telemetry/stages.h
+          telemetry/rare_branch.h telemetry/stages.h
           threads/mailbox.h threads/runner.h
   PACKAGES fmt::fmt
   PUBLIC_PACKAGES Threads::Threads)

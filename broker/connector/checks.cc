@@ -237,23 +237,6 @@ void check_own_options(const Definition& definition, Flaws& flaws) {
   }
 }
 
-bool filters_overlap(std::string_view first, std::string_view second) {
-  mqtt::TopicLevels ones(first);
-  mqtt::TopicLevels others(second);
-  while (true) {
-    std::string_view one;
-    std::string_view other;
-    const bool has_one = ones.next(one);
-    const bool has_other = others.next(other);
-    if (one == "#" || other == "#" || (!has_one && !has_other)) {
-      return true;
-    }
-    if (has_one != has_other || (one != other && one != "+" && other != "+")) {
-      return false;
-    }
-  }
-}
-
 // The port is 0 if the pattern has none.
 std::optional<Endpoint> endpoint_of_pattern(std::string_view pattern) {
   pattern.remove_prefix(pattern.starts_with("*.") ? 2 : 0);
@@ -346,7 +329,8 @@ bool overlaps(const Definition& definition) {
     }
     for (const std::string& out : definition.out) {
       // MQTT-4.7.2-1: a wildcard at the beginning does not match a $.
-      if ((has_prefix || in.starts_with('$') == out.starts_with('$')) && filters_overlap(in, out)) {
+      if ((has_prefix || in.starts_with('$') == out.starts_with('$')) &&
+          mqtt::patterns_overlap(in, out)) {
         return true;
       }
     }

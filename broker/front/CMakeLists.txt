@@ -47,10 +47,10 @@ add_room(front
           delivery/delivery.h delivery/gateway_port.h delivery/mail.h delivery/mailroom.h
           delivery/packet_trace.h delivery/publish_layouts.h delivery/share_ledger.h
           delivery/stages.h delivery/wire.h
-          fanout/fanout.h fanout/forwarding.h fanout/long_fanouts.h fanout/publish_source.h
+          fanout/acceptance.h fanout/fanout.h fanout/forwarding.h fanout/long_fanouts.h fanout/publish_source.h
           fanout/receivers.h fanout/shared/group_nodes.h fanout/shared/group_storage.h
           fanout/shared/shared_groups.h fanout/shared/shared_subscriptions.h fanout/subscriptions.h
-          fanout/wills.h
+          fanout/way_change.h fanout/wills.h
           packets/ack_flow.h packets/durable_exchange.h packets/event_publisher.h
           packets/large_publishes.h packets/operator_publishes.h packets/publish_flow.h
           packets/publish_order.h shards/ordered_publishes.h

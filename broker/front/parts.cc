@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/telemetry/rare_branch.h"
 #include "broker/front/dispatch.h"
 
 namespace godwit::front {
@@ -44,7 +45,7 @@ Front::Parts::Parts(const FrontSettings& its_settings,
                   pending_acks}),
       fanout({settings, sessions, retained_home, groups, shared, long_fanouts, mailroom, index,
               forwarding, shards}),
-      wills({settings, policy, sessions, fanout, shards, link, probe}),
+      wills({settings, policy, sessions, acceptance, fanout, shards, link, probe}),
       subscriptions(settings, policy, index, shared, mailroom, link, probe),
       on_demand(settings, subscriptions, link, wire, probe),
       subscribe_order(connections, pending_acks, wire),
@@ -64,12 +65,12 @@ Front::Parts::Parts(const FrontSettings& its_settings,
                  timers, turn_time},
                 metrics),
       subscribe_replies({settings, connections, retained, long_fanouts, pending_retained, mailroom,
-                         lifecycle, link, subscribe_order, wire, events}),
+                         lifecycle, link, subscribe_order, wire, events, subscriptions}),
       subscribe_flow({settings, policy, subscriptions, retained, subscribe_replies, lifecycle, link,
                       probe, log, throttle}),
       durable({settings, connections, delivery, ledger, fanout, lifecycle, link, shards, leases,
                subscribe_order, admission, wire}),
-      publish_flow({settings, policy, fanout, retained, retained_quota, durable, shards,
+      publish_flow({settings, policy, acceptance, fanout, retained, retained_quota, durable, shards,
                     pending_acks, lifecycle, probe, stages}),
       large_publishes({settings, connections, pending_acks, publish_flow, link, wire}, metrics),
       ack_flow({settings, delivery, ledger, retained, durable, lifecycle, wire, probe}),
@@ -77,7 +78,7 @@ Front::Parts::Parts(const FrontSettings& its_settings,
       steering({settings, connections, sessions, subscriptions, retained, delivery, lifecycle, link,
                 probe, stages, turn_time, events}),
       operator_publishes(
-          {settings, policy, fanout, retained_home, pending_acks, probe, turn_time}) {}
+          {settings, policy, acceptance, fanout, retained_home, pending_acks, probe, turn_time}) {}
 
 Connection& Front::Parts::add_connection(PeerInfo peer, Instant now) {
   Connection& connection = connections.add(now);
@@ -165,6 +166,7 @@ void Front::Parts::take_mail(Instant now) {
     // P-22: the publisher may have gone on at another node. In a cluster mail has only QoS 0 to
     // give.
     if (mailed.received < leases.went_stale() && !mailed.retain && !mailed.share) {
+      rare_branch<"mail is older than a stale lease">();
       probe.message_dropped(DropReason::kOvertaken);
       continue;
     }

@@ -142,6 +142,7 @@ struct Front::Parts {
   SharedGroups groups;
   LongFanouts long_fanouts;
   Forwarding forwarding;
+  Acceptance acceptance{settings, forwarding, probe};
   Fanout fanout;
   Wills wills;
   Subscriptions subscriptions;

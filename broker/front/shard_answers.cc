@@ -2,6 +2,7 @@
 
 #include <variant>
 
+#include "base/telemetry/rare_branch.h"
 #include "broker/front/common/mutant.h"
 #include "broker/front/dispatch.h"
 #include "broker/front/shards/message_bytes.h"
@@ -42,6 +43,7 @@ struct TakeEvent {
       parts.session_opens.opened(shard, opened, now);
       parts.lease_guard.opened(shard, opened.owner.connection, now);
     } else {
+      rare_branch<"a session is opened after its lease">();
       if (opened.owner.session == records::SessionNumber()) {
         parts.link.leave(shard, opened.owner.connection);
       } else {
@@ -55,6 +57,7 @@ struct TakeEvent {
     Connection* connection = parts.connections.find(refused.connection);
     SessionSlot* slot = connection == nullptr ? nullptr : connection->slot();
     if (slot != nullptr && slot->is_registered()) {
+      rare_branch<"a registered client is refused its session">();
       parts.lifecycle.fence(*slot);  // The client has connected elsewhere by now.
     } else {
       parts.session_opens.refused(refused.connection, reason_of(refused.reason));
@@ -81,6 +84,7 @@ void stored(Parts& parts, const PendingRetained::Write& write, Instant now) {
     return;
   }
   if (!parts.leases.knew_all_since(write.routed, now)) {
+    rare_branch<"routes lapse while a retained message is stored">();
     disconnect(parts, parts.pending_acks.fail(write.waiter.number));
   }
   if (!parts.shards.ordered().follow(write.waiter.number, now)) {
@@ -92,7 +96,14 @@ void stored(Parts& parts, const PendingRetained::Write& write, Instant now) {
 void done(Parts& parts, ShardWaiter waiter, Instant now) {
   switch (waiter.kind) {
     case ShardWaiter::Kind::kPublish:
+    case ShardWaiter::Kind::kEarly:
       parts.pending_acks.part_done(waiter.number);
+      break;
+    case ShardWaiter::Kind::kDrain:
+      parts.subscribe_replies.drained(waiter.number);
+      break;
+    case ShardWaiter::Kind::kDeferred:
+      parts.subscribe_replies.send_deferred(records::ConnectionNumber(waiter.number));
       break;
     case ShardWaiter::Kind::kSubscribe:
       parts.subscribe_replies.committed(waiter.number);
@@ -186,6 +197,9 @@ void refused(Parts& parts, ShardWaiter waiter, Instant now) {
       done(parts, waiter, now);
       break;
     }
+    case ShardWaiter::Kind::kEarly:
+    case ShardWaiter::Kind::kDrain:
+    case ShardWaiter::Kind::kDeferred:
     case ShardWaiter::Kind::kRoutes:
     case ShardWaiter::Kind::kNewestStored:
     case ShardWaiter::Kind::kRead:
@@ -235,6 +249,7 @@ Instant publication(const records::ForNode& message, Instant now) {
 // several turns.
 bool hand_out(Parts& parts, const records::ForNode& message, Instant published, Instant now) {
   if (message.is_old) {
+    rare_branch<"a message for a former process is dropped">();
     confirm(parts, message);
     return true;
   }
@@ -276,7 +291,13 @@ struct TakeAnswer {
 
   void operator()(const records::Done& answer) const { done(parts, waiter_of(answer.token), now); }
   void operator()(const records::Refused& answer) const {
-    refused(parts, waiter_of(answer.token), now);
+    const ShardWaiter waiter = waiter_of(answer.token);
+    // A lane is too busy for such a publish only behind a refused one, so its PUBACK never went
+    // out.
+    if (waiter.kind == ShardWaiter::Kind::kEarly && answer.reason != records::Refusal::kBusy) {
+      parts.probe.message_dropped(DropReason::kNotStored);
+    }
+    refused(parts, waiter, now);
   }
   void operator()(const records::Told& told) const {
     std::visit(TakeEvent{parts, told.shard, now}, told.event);

@@ -48,6 +48,8 @@ struct Publish {
   // Unless this is 0, the message is for this shared group of `shard`, which `record` does not name
   // yet. The shard server may send it to a member's shard instead (P-11).
   GroupId group = {};
+  bool is_acknowledged = false;  // Its publisher has a PUBACK, so it is never given up (P-16).
+  std::optional<ConnectionNumber> connection = {};  // A refusal closes this connection.
 };
 
 // Tells a front in a cluster that it has been sent every route of a shard up to this log index, or
@@ -83,6 +85,7 @@ struct FullMembers {
 struct NodeBarrier {
   ThreadIndex from;
   Token token;
+  bool drains = false;  // What was routed before must have arrived too (P-26).
 };
 // A message for the clients of other nodes. It arrives at most once.
 struct NodePublish {

@@ -21,7 +21,8 @@ struct SubscriptionBits {
   std::uint32_t has_identifier : 1 = 0;
   // A persistent session has not yet received all retained messages. broker/shard sets this bit.
   std::uint32_t retained_pending : 1 = 0;
-  std::uint32_t reserved : 1 = 0;
+  // Its QoS does not count yet for topics that another filter matches. broker/front sets this bit.
+  std::uint32_t is_unconfirmed : 1 = 0;
   // Position of the subscription in the subscriber's list, which the owner of the index maintains.
   std::uint32_t place : 24 = 0;
 

@@ -58,6 +58,9 @@ enum class Mutant : std::uint32_t {
   kStraightNeverCounts = 642,  // A group never learns what a member has got straight.
   kStraightIsLost = 645,       // A message that comes straight to a member without room is lost.
   kKeyIsAnsweredEarly = 664,   // The next request can overtake one with an Idempotency-Key.
+
+  // tests/sim/cluster finds this bug.
+  kGrantNotWritten = 702,  // The row of a session lacks the grant for its queue and its will.
 };
 
 }  // namespace godwit::shard

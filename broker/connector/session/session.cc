@@ -8,6 +8,7 @@
 #include "base/check.h"
 #include "base/encoding/percent.h"
 #include "broker/connector/session/letter.h"
+#include "broker/connector/session/mutant.h"
 #include "broker/mqtt/text/connector_names.h"
 
 namespace godwit::connector {
@@ -191,6 +192,9 @@ void Session::message(const mqtt::Publish& message) {
         mqtt::PropertiesView::from_checked(raw.first(raw.size() - QueuePlace::kPropertyBytes));
     window_.add(plain, life_, QueuePlace::from(as_text(raw.last(QueuePlace::kTextBytes))),
                 needs_.clock.now());
+    if (planted(Mutant::kAcksBeforeTarget)) {
+      client_.acknowledge(message.packet_id, needs_.clock.now());
+    }
   } else if (!message.topic.text().starts_with(kLifeFilter)) {
     needs_.tally.qos0.increment();
     if (is_up_) {

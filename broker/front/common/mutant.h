@@ -1,5 +1,5 @@
-// These are the planted bugs of this room (base/mutant.h). Unless noted otherwise, the node
-// simulator (tests/sim/node), which runs fronts through crashes, finds each of them.
+// These are the planted bugs of this room (base/mutant.h). Unless noted otherwise, the cluster
+// simulator (tests/sim/cluster), which runs fronts through crashes, finds each of them.
 #pragma once
 
 #include <cstdint>
@@ -38,8 +38,10 @@ enum class Mutant : std::uint32_t {
   kOvertakesSubscribe = 422,      // A publish does not wait for an earlier SUBSCRIBE.
   kResumedAsClean = 423,          // A session resumed with expiry 0 is treated as a new one.
   // These bugs break P-24. tests/sim/cluster finds them.
-  kLiveBesideKept = 620,    // Live copies do not pass the shard of their retained topic.
-  kChangesWayAtOnce = 621,  // A publish does not wait for earlier ones that took the other way.
+  kLiveBesideKept = 620,      // Live copies do not pass the shard of their retained topic.
+  kChangesWayAtOnce = 621,    // A publish does not wait for earlier ones that took the other way.
+  kResendPassesLimits = 703,  // A resend at QoS 2 is accepted at any limit.
+  kClosesOldWayAtOnce = 705,  // A change between QoS 0 and above loses what is on its way.
 };
 
 }  // namespace godwit::front

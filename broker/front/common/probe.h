@@ -31,6 +31,7 @@ enum class DropReason : std::uint8_t {
   kCleared,          // An operator has cleared the queue.
   kSessionEnded,     // The session or shared group ended before a client had acknowledged it.
   kOvertaken,        // QoS 0 that is late, and whose publisher may have moved to another node.
+  kNotStored,        // Acknowledged early, and its shard has lost data or cannot take it.
   kCount,
 };
 

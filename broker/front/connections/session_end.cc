@@ -6,10 +6,12 @@ namespace godwit::front {
 
 void SessionEnd::end(SessionSlot& slot) {
   Connection& connection = *std::exchange(slot.connection, nullptr);
-  const bool is_publishing =
-      connection.pending_acks != nullptr && connection.pending_acks->first != 0;
+  const bool is_publishing = needs_.pending_acks.may_be_unsafe(connection);
   connection.state = Closed{};
   needs_.pending_acks.forget_fanout(connection);
+  if (slot.in_shard != nullptr) {
+    needs_.link.send_deferred(*slot.in_shard);
+  }
   if (slot.in_shard != nullptr && !slot.in_shard->is_fenced) {
     close_in_shard(slot, is_publishing);
   }

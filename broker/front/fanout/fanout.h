@@ -47,9 +47,6 @@ class Fanout {
   // Delivers a publish that another front has handed over. Returns FanoutResult::done.
   bool from_mail(const MailedPublish& mailed);
 
-  [[nodiscard]] bool is_blocked(TenantId tenant, const mqtt::Publish& publish, Instant now) const {
-    return needs_.forwarding.is_blocked(tenant, publish, now);
-  }
   [[nodiscard]] bool goes_to_a_shard(TenantId tenant, mqtt::TopicName topic) const {
     return needs_.forwarding.goes_to_a_shard(tenant, topic);
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/telemetry/rare_branch.h"
 #include "broker/front/common/mutant.h"
 #include "broker/front/fanout/shared/group_storage.h"
 
@@ -112,6 +113,7 @@ void Forwarding::name_group(std::uint64_t group) {
 // Any shard may have subscribers that this front does not know. Such a subscriber may be in a
 // shared group that another shard stores, so the publish also names all matching groups.
 void Forwarding::leave_it_to_all_shards() {
+  rare_branch<"a publish goes to all shards">();
   shards_.clear();
   for (std::uint16_t shard = 0; shard < needs_.settings.shards.count; ++shard) {
     shards_.emplace_back(shard);
@@ -179,7 +181,8 @@ bool Forwarding::send(const mqtt::Publish& publish, const mqtt::Publish* retaine
 
 void Forwarding::send_ordered(const mqtt::Publish& publish, const PublishSource& source,
                               const records::Destinations& to) {
-  const std::size_t bytes = publish.topic.text().size() + publish.payload.size();
+  const std::size_t bytes =
+      publish.topic.text().size() + publish.properties.raw().size() + publish.payload.size();
   Connection* client = source.ticket.whom == FanoutTicket::For::kClient
                            ? needs_.connections.find(source.ticket.connection)
                            : nullptr;
@@ -188,11 +191,15 @@ void Forwarding::send_ordered(const mqtt::Publish& publish, const PublishSource&
           ? needs_.pending_acks.add_without_client(1, bytes)
           : needs_.pending_acks.add(
                 *client, {.packet_id = source.ticket.packet_id, .parts = 1, .bytes = bytes});
-  needs_.shards.send_ordered(publish,
-                             {.tenant = source.tenant,
-                              .publisher = source.full_hash(needs_.settings),
-                              .routed = source.received},
-                             to, pending_ack);
+  needs_.shards.send_ordered(
+      publish,
+      {.tenant = source.tenant,
+       .publisher = source.full_hash(needs_.settings),
+       .routed = source.received,
+       .connection = client == nullptr
+                         ? std::nullopt
+                         : std::optional(number_of(needs_.settings.self, client->id))},
+      to, pending_ack);
 }
 
 records::Destinations Forwarding::leave_to_shard(const mqtt::Publish& publish,
@@ -226,6 +233,13 @@ bool Forwarding::may_go_straight(const mqtt::Publish& publish) const {
          named().size() <= kGroupsApartMax && !named().contains(records::kMatchingGroups);
 }
 
+// P-16: QoS 2 and retained messages always wait, and so does a message for a silent shard.
+bool Forwarding::may_answer_early(const mqtt::Publish& publish, Instant now) const {
+  return publish.qos == mqtt::Qos::kAtLeastOnce && !publish.retain &&
+         std::ranges::all_of(shards_,
+                             [&](ShardId shard) { return needs_.leases.is_fresh(shard, now); });
+}
+
 bool Forwarding::hand_to_shards(const mqtt::Publish& publish, const mqtt::Publish* retained,
                                 const PublishSource& source, bool is_fanned_out) {
   ShardPublisher::Source from{.tenant = source.tenant,
@@ -238,11 +252,17 @@ bool Forwarding::hand_to_shards(const mqtt::Publish& publish, const mqtt::Publis
   Connection* waits = answers == 0 || source.ticket.whom != FanoutTicket::For::kClient
                           ? nullptr
                           : needs_.connections.find(source.ticket.connection);
-  // P-16: QoS 2 and retained messages are never acknowledged early, whatever the listener allows.
-  const bool is_early =
-      waits != nullptr && (waits->answered_early || planted(Mutant::kPubackBeforeCommit));
-  if (is_early && publish.qos == mqtt::Qos::kAtLeastOnce && !publish.retain) {
-    waits = nullptr;
+  const std::size_t bytes =
+      publish.topic.text().size() + publish.properties.raw().size() + publish.payload.size();
+  if (waits != nullptr) {
+    from.connection = number_of(needs_.settings.self, waits->id);
+  }
+  if (waits != nullptr && (waits->answered_early || planted(Mutant::kPubackBeforeCommit)) &&
+      may_answer_early(publish, source.received)) {
+    needs_.shards.send(
+        publish, from,
+        {ShardWaiter::Kind::kEarly, needs_.pending_acks.add_early(*waits, answers, bytes)});
+    return false;
   }
   // The shard server may hold such a message, so only one whose client waits is sent apart.
   if (waits != nullptr && may_go_straight(publish)) {
@@ -260,15 +280,16 @@ bool Forwarding::hand_to_shards(const mqtt::Publish& publish, const mqtt::Publis
                                                                 : mqtt::PacketType::kPubrec,
                  .packet_id = source.ticket.packet_id,
                  .parts = answers + (is_fanned_out ? 0U : 1U),
-                 .bytes = publish.topic.text().size() + publish.payload.size()});
+                 .bytes = bytes});
     if (!is_fanned_out) {
       waits->pending_acks->fanout = pending_ack;
     }
   } else if (answers != 0 && source.ticket.whom == FanoutTicket::For::kOperator) {
-    pending_ack = needs_.pending_acks.add_without_client(
-        answers, publish.topic.text().size() + publish.payload.size());
+    pending_ack = needs_.pending_acks.add_without_client(answers, bytes);
   }
-  needs_.shards.send(publish, from, pending_ack);
+  needs_.shards.send(
+      publish, from,
+      {pending_ack == 0 ? ShardWaiter::Kind::kNobody : ShardWaiter::Kind::kPublish, pending_ack});
   return pending_ack != 0;
 }
 

@@ -85,7 +85,8 @@ class Forwarding {
   void choose_nodes(const mqtt::Publish& publish, const PublishSource& source, Give give);
   // Says whether the named groups may get the publish without their shards (P-11).
   [[nodiscard]] bool may_go_straight(const mqtt::Publish& publish) const;
-  // Returns true if it created a pending acknowledgement.
+  [[nodiscard]] bool may_answer_early(const mqtt::Publish& publish, Instant now) const;
+  // Returns true if PendingAcks will acknowledge the publish.
   bool hand_to_shards(const mqtt::Publish& publish, const mqtt::Publish* retained,
                       const PublishSource& source, bool is_fanned_out);
 

@@ -10,8 +10,10 @@ namespace {
 // E-042, E-064: a session gets one copy, at the highest QoS, with RETAIN if any subscription has
 // Retain As Published.
 void merge(routing::SubscriptionBits& into, routing::SubscriptionBits other) {
-  if (other.qos > into.qos) {
+  if (other.is_unconfirmed == into.is_unconfirmed ? other.qos > into.qos
+                                                  : other.is_unconfirmed == 0) {
     into.qos = other.qos;
+    into.is_unconfirmed = other.is_unconfirmed;
   }
   if (other.retain_as_published) {
     into.retain_as_published = 1;

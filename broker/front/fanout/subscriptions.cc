@@ -3,6 +3,7 @@
 #include <string>
 
 #include "base/check.h"
+#include "broker/front/common/mutant.h"
 #include "broker/front/common/weighing.h"
 
 namespace godwit::front {
@@ -32,6 +33,10 @@ routing::SubscriptionBits to_bits(const mqtt::SubscriptionOptions& options,
   return bits;
 }
 
+bool has_two_ways(const SessionSlot& slot, mqtt::TopicFilter filter) {
+  return slot.is_durable() && !filter.is_shared() && !planted(Mutant::kClosesOldWayAtOnce);
+}
+
 }  // namespace
 
 bool Subscriptions::add(SessionSlot& slot, const mqtt::FilterRequest& request,
@@ -43,6 +48,74 @@ bool Subscriptions::add(SessionSlot& slot, const mqtt::FilterRequest& request,
     tell_routes(slot, request.filter, true);
   }
   return is_new;
+}
+
+bool Subscriptions::change(SessionSlot& slot, mqtt::FilterRequest request, std::uint32_t identifier,
+                           access::FilterAccess allowed, WayChange& way) {
+  if (!has_two_ways(slot, request.filter)) {
+    return add(slot, request, identifier, allowed);
+  }
+  const TenantId tenant = slot.session.key.tenant;
+  const auto before = index_->bits(index_->find(tenant, request.filter), slot.subscriber);
+  const bool was_direct = before && before->granted_qos() == mqtt::Qos::kAtMostOnce;
+  const bool is_direct = request.options.qos == mqtt::Qos::kAtMostOnce;
+  const bool is_unconfirmed =
+      !is_direct && (before ? before->is_unconfirmed != 0 : overlaps_direct(slot, request.filter));
+  way.leaves_shard = way.leaves_shard || (is_direct && before && !was_direct);
+  if (is_unconfirmed || (was_direct && !is_direct)) {
+    way.rises[std::string(request.filter.text())] = request.options.qos;
+  } else if (!way.rises.empty()) {
+    way.rises.erase(std::string(request.filter.text()));  // A packet may name a filter twice.
+  }
+  request.options.qos = was_direct ? mqtt::Qos::kAtMostOnce : request.options.qos;
+  const bool is_new = add(slot, request, identifier, allowed);
+  if (is_unconfirmed) {
+    const FilterId number = index_->find(tenant, request.filter);
+    routing::SubscriptionBits bits = *index_->bits(number, slot.subscriber);
+    bits.is_unconfirmed = 1;
+    index_->set_bits(number, slot.subscriber, bits);
+  }
+  return is_new;
+}
+
+void Subscriptions::confirm(SessionSlot& slot, const WayChange& way) {
+  const TenantId tenant = slot.session.key.tenant;
+  for (const auto& [filter, qos] : way.rises) {
+    const FilterId number = index_->find(tenant, mqtt::TopicFilter::from_checked(filter));
+    if (auto bits = index_->bits(number, slot.subscriber)) {  // An operator may have ended it.
+      link_->tell_nodes(tenant, filter, qos, true);
+      link_->tell_nodes(tenant, filter, bits->granted_qos(), false);
+      bits->qos = static_cast<std::uint32_t>(qos) & 3U;
+      bits->is_unconfirmed = 0;
+      index_->set_bits(number, slot.subscriber, *bits);
+    }
+  }
+}
+
+bool Subscriptions::hides_direct(const SessionSlot& slot, mqtt::TopicFilter filter) const {
+  if (!has_two_ways(slot, filter)) {
+    return false;
+  }
+  const auto bits = index_->bits(index_->find(slot.session.key.tenant, filter), slot.subscriber);
+  return bits && bits->granted_qos() != mqtt::Qos::kAtMostOnce && overlaps_direct(slot, filter);
+}
+
+bool Subscriptions::overlaps_direct(const SessionSlot& slot, mqtt::TopicFilter filter) const {
+  // Comparing more would cost the square of a session's filters, and a needless drain does no harm.
+  constexpr std::size_t kComparedMax = 100;
+  if (!slot.in_shard->has_had_direct || slot.session.subscriptions.size() > kComparedMax) {
+    return slot.in_shard->has_had_direct;
+  }
+  std::string pattern;
+  for (const FilterId number : slot.session.subscriptions.filters()) {
+    if (index_->bits(number, slot.subscriber)->granted_qos() == mqtt::Qos::kAtMostOnce) {
+      index_->pattern(number, pattern);
+      if (mqtt::patterns_overlap(pattern, filter.text())) {
+        return true;
+      }
+    }
+  }
+  return false;
 }
 
 void Subscriptions::count(const SessionSlot& slot, std::int64_t change) {
@@ -57,6 +130,9 @@ bool Subscriptions::add_plain(SessionSlot& slot, const mqtt::FilterRequest& requ
   routing::SubscriptionBits bits = to_bits(request.options, allowed);
   bits.has_identifier = identifier != 0 ? 1 : 0;
   bits.set_place(list.size());
+  if (slot.in_shard != nullptr && request.options.qos == mqtt::Qos::kAtMostOnce) {
+    slot.in_shard->has_had_direct = true;
+  }
   const Weighing weighing(*index_, *probe_);
   const auto [filter, replaced] =
       index_->insert(slot.session.key.tenant, request.filter, slot.subscriber, bits);
@@ -226,6 +302,7 @@ void Subscriptions::tell_barred(SessionSlot& slot, mqtt::TopicFilter filter,
        .group = records::GroupPlace{group, records::shard_of(group, settings_->shards.count),
                                     settings_->share_strategy},
        .is_barred = share.is_barred}};
+  link_->send_deferred(*slot.in_shard);
   // If the shard refuses the request, the client is disconnected and has to reconnect.
   link_->request(slot.in_shard->shard, records::Subscribe{slot.in_shard->by, {std::move(one)}},
                  {ShardWaiter::Kind::kSession, slot.in_shard->connection.value()});

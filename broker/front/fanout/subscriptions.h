@@ -15,6 +15,7 @@
 #include "broker/front/common/settings.h"
 #include "broker/front/delivery/mailroom.h"
 #include "broker/front/fanout/shared/shared_subscriptions.h"
+#include "broker/front/fanout/way_change.h"
 #include "broker/front/shards/shard_link.h"
 #include "broker/front/state/session_table.h"
 #include "broker/routing/topic_index.h"
@@ -41,6 +42,12 @@ class Subscriptions {
   [[nodiscard]] bool contains(const SessionSlot& slot, mqtt::TopicFilter filter) const;
   // Removes the subscription. Returns true if it existed (MQTT-3.10.4-1).
   bool remove(SessionSlot& slot, mqtt::TopicFilter filter);
+  // Does what `add` does for a SUBSCRIBE, but leaves the direct way open until `confirm` (P-26).
+  bool change(SessionSlot& slot, mqtt::FilterRequest request, std::uint32_t identifier,
+              access::FilterAccess allowed, WayChange& way);
+  void confirm(SessionSlot& slot, const WayChange& way);
+  // Returns whether topics may go from the shard's way to the direct one when this filter ends.
+  [[nodiscard]] bool hides_direct(const SessionSlot& slot, mqtt::TopicFilter filter) const;
   // Removes all subscriptions of a session that has ended (E-009).
   void remove_all(SessionSlot& slot);
   // Checks the session's subscriptions against the access rules again, which may have changed.
@@ -52,6 +59,8 @@ class Subscriptions {
  private:
   // Notes whether the client may see all topics, so that messages from its shard need no check.
   void note_allowed(const SessionSlot& slot);
+  // Returns whether a filter of the session at QoS 0 may share topics with this one.
+  [[nodiscard]] bool overlaps_direct(const SessionSlot& slot, mqtt::TopicFilter filter) const;
   void count(const SessionSlot& slot, std::int64_t change);
   bool add_plain(SessionSlot& slot, const mqtt::FilterRequest& request, std::uint32_t identifier,
                  access::FilterAccess allowed);

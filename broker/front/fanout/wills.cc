@@ -16,14 +16,6 @@ PublishSource source_of(const records::MessageRecord& will, Instant now) {
           .received = now};
 }
 
-// A will has no publisher to refuse, so it enters a full queue unless disk space is low.
-bool has_no_room(const records::MessageRecord& will, const FrontSettings& settings) {
-  const ShardSettings& shards = settings.shards;
-  return will.qos != mqtt::Qos::kAtMostOnce && shards.space_is_low != nullptr &&
-         shards.space_is_low->load(std::memory_order_relaxed) &&
-         shards.routes->is_refused(settings.self, will.tenant, will.topic);
-}
-
 }  // namespace
 
 // E-021: a will is authorized again, because users, bans and rules may have changed since CONNECT.
@@ -56,7 +48,8 @@ void Wills::match(const records::WillToMatch& will, Instant now) {
       needs_.probe.show({}, publish);
       fire.destinations = needs_.fanout.destinations(publish, source_of(record, now));
     }
-  } else if (has_no_room(record, needs_.settings)) {
+  } else if (needs_.acceptance.verdict({Acceptance::From::kWill, record.tenant, publish}, now) !=
+             Verdict::kAccept) {
     needs_.probe.message_dropped(DropReason::kQueueFull);
   } else if (!are_all_out_ &&
              is_allowed({{principal, will.client_id}, will.by_password}, publish, now)) {

@@ -6,6 +6,7 @@
 
 #include <span>
 
+#include "broker/front/fanout/acceptance.h"
 #include "broker/front/fanout/fanout.h"
 
 namespace godwit::front {
@@ -16,6 +17,7 @@ class Wills {
     const FrontSettings& settings;
     const access::Policy& policy;
     SessionTable& sessions;
+    const Acceptance& acceptance;
     Fanout& fanout;
     ShardPublisher& shards;
     ShardLink& link;

@@ -1,5 +1,6 @@
 #include "broker/front/packets/durable_exchange.h"
 
+#include "base/telemetry/rare_branch.h"
 #include "broker/front/common/mutant.h"
 #include "broker/front/shards/message_bytes.h"
 #include "broker/front/state/connector_peer.h"
@@ -9,6 +10,15 @@ namespace godwit::front {
 using mqtt::PacketType;
 using mqtt::ReasonCode;
 using records::AckKind;
+
+namespace {
+
+// MQTT 3.x has no error reply, and at a limit a success would be false.
+bool closes(const Connection& connection, ReasonCode refusal) {
+  return refusal == ReasonCode::kQuotaExceeded && !mqtt::is_v5(connection.version);
+}
+
+}  // namespace
 
 ShardWaiter DurableExchange::waiter_of(const Connection& connection) const {
   return {ShardWaiter::Kind::kSession, number_of(needs_.settings.self, connection.id).value()};
@@ -63,13 +73,16 @@ void DurableExchange::refuse(Connection& connection, mqtt::PacketId id, ReasonCo
   }
 }
 
-void DurableExchange::refuse_unless_known(Connection& connection, mqtt::PacketId id,
-                                          ReasonCode reason) {
+void DurableExchange::refuse_unless_known(Connection& connection, mqtt::PacketId id) {
   InShard& session = *connection.slot()->in_shard;
   session.unanswered.insert(id);
-  if (session.refused.insert_or_assign(id, reason).second) {
-    needs_.link.request(session.shard, records::Qos2Receive{.by = session.by, .packet_id = id},
-                        waiter_of(connection));
+  if (!session.refused.emplace(id, ReasonCode::kQuotaExceeded).second) {
+    return;
+  }
+  needs_.link.request(session.shard, records::Qos2Receive{.by = session.by, .packet_id = id},
+                      waiter_of(connection));
+  if (closes(connection, ReasonCode::kQuotaExceeded)) {
+    SubscribeOrder::asked(session);  // P-22: no later publish is accepted before the next resend.
   }
 }
 
@@ -193,7 +206,11 @@ bool DurableExchange::is_awaited(const Connection& connection, mqtt::PacketId id
 void DurableExchange::operator()(const records::Qos2Received& received) {
   Connection* connection = find(received.owner);
   if (connection != nullptr && is_awaited(*connection, received.packet_id, false)) {
-    connection->slot()->in_shard->refused.erase(received.packet_id);
+    const auto asked = connection->slot()->in_shard->refused.extract(received.packet_id);
+    if (asked && closes(*connection, asked.mapped())) {
+      rare_branch<"the shard knows a resend at a limit">();
+      needs_.order.answered(*connection);
+    }
     needs_.wire.send_ack(*connection, PacketType::kPubrec, received.packet_id,
                          ReasonCode::kSuccess);
     needs_.order.received(*connection);
@@ -210,6 +227,11 @@ void DurableExchange::operator()(const records::Qos2Completed& completed) {
     return;
   }
   if (const auto refused = connection->slot()->in_shard->refused.extract(completed.packet_id)) {
+    if (closes(*connection, refused.mapped())) {
+      rare_branch<"the shard does not know a resend at a limit">();
+      needs_.lifecycle.disconnect(*connection, refused.mapped());
+      return;
+    }
     needs_.wire.send_ack(*connection, PacketType::kPubrec, completed.packet_id, refused.mapped());
   } else {
     needs_.wire.send_ack(

@@ -40,8 +40,8 @@ class DurableExchange {
   // for, and only when the shard has freed the packet id. The shard may still hold that id if the
   // publish is a resend.
   void refuse(Connection& connection, mqtt::PacketId id, mqtt::ReasonCode reason);
-  // Refuses a resend, unless the shard has accepted its message before. It needs feature level 3.
-  void refuse_unless_known(Connection& connection, mqtt::PacketId id, mqtt::ReasonCode reason);
+  // Refuses a resend with 0x97, unless the shard has accepted its message before.
+  void refuse_unless_known(Connection& connection, mqtt::PacketId id);
   // Returns true if a QoS 2 PUBLISH or a PUBREL of the client has no reply yet.
   [[nodiscard]] static bool has_unanswered(const Connection& connection);
   // Forwards a PUBREL, PUBACK, PUBREC or PUBCOMP to the shard.

@@ -41,7 +41,7 @@ bool LargePublishes::holds_large(Connection& connection, const mqtt::Frame& fram
     return true;
   }
   const ByteView payload =
-      has_gone_ahead ? ByteView() : needs_.flow.payload_for_shards(connection, frame);
+      has_gone_ahead ? ByteView() : needs_.flow.payload_for_shards(connection, frame, now);
   if (payload.size() <= records::kPieceBytesMax) {
     in_progress_.push_back({connection.id, frame.bytes.size(), now, true,
                             needs_.pending_acks.next_number(), packet_id_in(frame)});

@@ -37,28 +37,34 @@ std::optional<Objection> OperatorPublishes::objection_to_broker(const Outline& o
 }
 
 std::optional<Objection> OperatorPublishes::limit_in_the_way(const Outline& outline) {
-  const ShardSettings& shards = needs_.settings.shards;
-  if (shards.is_too_large(outline.payload_bytes, 0)) {
-    return Objection{"too_large_to_replicate", "A cluster does not replicate so large a message."};
-  }
-  if (outline.qos != mqtt::Qos::kAtMostOnce &&
-      shards.routes->is_refused(needs_.settings.self, TenantId(), outline.topic)) {
-    return Objection{"queue_full", "The queue of a subscriber is full, and refuses messages."};
-  }
-  if (is_over_budget()) {
-    return Objection{"memory_budget", "The node uses more than limits.memory_budget_bytes."};
-  }
-  if (shards.space_is_low != nullptr && shards.space_is_low->load(std::memory_order_relaxed)) {
-    return Objection{"disk_full", "The disk has less free space than its reserve."};
-  }
   const PlaceQuery query{
       .topic = std::string(outline.topic.text()),
       .bytes = sizeof(mqtt::Message) + outline.topic.text().size() + outline.payload_bytes};
-  if (outline.retain && outline.payload_bytes > 0 &&
-      needs_.retained.place_for(query, needs_.now) == Place::kFull) {
-    return Objection{"retained_full",
-                     "The retained messages are at limits.retained_messages_max or "
-                     "limits.retained_bytes_max."};
+  const bool has_place = !outline.retain || outline.payload_bytes == 0 ||
+                         needs_.retained.place_for(query, needs_.now) != Place::kFull;
+  mqtt::Publish publish;
+  publish.topic = outline.topic;
+  publish.qos = outline.qos;
+  publish.retain = outline.retain;
+  switch (needs_.acceptance.verdict(
+      {Acceptance::From::kOperator, TenantId(), publish, outline.payload_bytes, has_place},
+      needs_.now)) {
+    case Verdict::kTooLarge:
+      return Objection{"too_large_to_replicate",
+                       "A cluster does not replicate so large a message."};
+    case Verdict::kOverBudget:
+      return Objection{"memory_budget", "The node uses more than limits.memory_budget_bytes."};
+    case Verdict::kDiskFull:
+      return Objection{"disk_full", "The disk has less free space than its reserve."};
+    case Verdict::kRetainedFull:
+      return Objection{"retained_full",
+                       "The retained messages are at limits.retained_messages_max or "
+                       "limits.retained_bytes_max."};
+    case Verdict::kQueueFull:
+      return Objection{"queue_full", "The queue of a subscriber is full, and refuses messages."};
+    case Verdict::kShardDown:
+    case Verdict::kAccept:
+      break;
   }
   return std::nullopt;
 }

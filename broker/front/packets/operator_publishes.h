@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "broker/access/rules/policy.h"
+#include "broker/front/fanout/acceptance.h"
 #include "broker/front/fanout/fanout.h"
 #include "broker/front/retained/retained_home.h"
 #include "broker/front/shards/pending_acks.h"
@@ -28,6 +29,7 @@ class OperatorPublishes {
   struct Needs {
     const FrontSettings& settings;
     const access::Policy& policy;
+    const Acceptance& acceptance;
     Fanout& fanout;
     RetainedHome& retained;
     PendingAcks& pending_acks;

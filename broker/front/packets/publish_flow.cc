@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "base/telemetry/rare_branch.h"
+#include "broker/front/common/mutant.h"
 #include "broker/front/state/connect_packet.h"
 #include "broker/mqtt/text/connector_names.h"
 
@@ -22,12 +24,12 @@ ReasonCode check_offers(const Offers& offers, const mqtt::Publish& publish) {
   return ReasonCode::kSuccess;
 }
 
-// Such a letter of a connector frees its original, and the backlog that fills the disk waits behind
-// it.
-bool frees_its_original(const mqtt::Publish& publish, const ShardSettings& shards) {
-  return !publish.retain &&
-         publish.topic.text().starts_with(std::string(mqtt::kDeadPrefix) + "rejected/") &&
-         !shards.is_too_large(publish.payload.size(), publish.properties.raw().size());
+Acceptance::Question question_of(const session::Session& session, const mqtt::Publish& publish,
+                                 bool has_place) {
+  return {.from = session.is_connector ? Acceptance::From::kConnector : Acceptance::From::kClient,
+          .tenant = session.key.tenant,
+          .publish = publish,
+          .has_place = has_place};
 }
 
 }  // namespace
@@ -67,15 +69,16 @@ bool frees_its_original(const mqtt::Publish& publish, const ShardSettings& shard
     }
     return;
   }
-  const ReasonCode refusal = check(slot, *packet, has_place, now);
+  const ReasonCode refusal = check(slot, *packet);
   if (refusal != ReasonCode::kSuccess) {
     refuse(connection, *packet, refusal);
     return;
   }
-  if (packet->qos != Qos::kAtMostOnce &&
-      needs_.settings.shards.routes->is_refused(needs_.settings.self, slot.session.key.tenant,
-                                                packet->topic) &&
-      refuse_for_queue(connection, *packet)) {
+  const Verdict verdict =
+      packet->qos == Qos::kAtMostOnce
+          ? Verdict::kAccept
+          : needs_.acceptance.verdict(question_of(slot.session, *packet, has_place), now);
+  if (verdict != Verdict::kAccept && refuse_at_limit(connection, *packet, verdict)) {
     return;
   }
   if (packet->retain && slot.retained_reads != nullptr) {
@@ -91,8 +94,8 @@ bool frees_its_original(const mqtt::Publish& publish, const ShardSettings& shard
   }
 }
 
-ByteView PublishFlow::payload_for_shards(const Connection& connection,
-                                         const mqtt::Frame& frame) const {
+ByteView PublishFlow::payload_for_shards(const Connection& connection, const mqtt::Frame& frame,
+                                         Instant now) const {
   auto packet =
       mqtt::decode_publish(frame, decode_context(connection, needs_.settings.limits.codec));
   if (!needs_.settings.shards.sends_pieces || !packet) {
@@ -107,10 +110,7 @@ ByteView PublishFlow::payload_for_shards(const Connection& connection,
       needs_.policy.authorize(session.subject(),
                               access::Request::to_publish(packet->qos, packet->retain),
                               packet->topic) &&
-      !needs_.settings.is_over_budget(needs_.probe.memory_bytes()) &&
-      !is_too_much_for_disk(*packet) &&
-      !needs_.settings.shards.routes->is_refused(needs_.settings.self, session.key.tenant,
-                                                 packet->topic);
+      needs_.acceptance.verdict(question_of(session, *packet, true), now) == Verdict::kAccept;
   const bool is_stored =
       is_accepted && (packet->retain || packet->qos == Qos::kExactlyOnce ||
                       needs_.fanout.goes_to_a_shard(session.key.tenant, packet->topic));
@@ -172,8 +172,7 @@ inline void PublishFlow::route(Connection& connection, const mqtt::Publish& publ
   return fits ? ReasonCode::kSuccess : ReasonCode::kQuotaExceeded;
 }
 
-ReasonCode PublishFlow::check(const SessionSlot& slot, const mqtt::Publish& publish, bool has_place,
-                              Instant now) const {
+ReasonCode PublishFlow::check(const SessionSlot& slot, const mqtt::Publish& publish) const {
   // E-089: clients may not publish to the broker's own topics.
   if (is_broker_topic(publish.topic)) {
     return ReasonCode::kNotAuthorized;
@@ -188,39 +187,11 @@ ReasonCode PublishFlow::check(const SessionSlot& slot, const mqtt::Publish& publ
     needs_.probe.denied(DeniedAction::kPublish);
     return ReasonCode::kNotAuthorized;
   }
-  // P-6: a publish is refused before it is accepted anywhere, never after. The shard may know a
-  // resend already, and refusing the resend would reject an accepted message.
-  const bool may_be_known = slot.is_durable() && publish.qos == Qos::kExactlyOnce && publish.dup;
-  if (publish.qos != Qos::kAtMostOnce && !may_be_known &&
-      (needs_.settings.is_over_budget(needs_.probe.memory_bytes()) ||
-       is_too_much_for_disk(publish) || cannot_be_retained(has_place)) &&
-      !(slot.session.is_connector && frees_its_original(publish, needs_.settings.shards))) {
-    return ReasonCode::kQuotaExceeded;
-  }
-  if (publish.qos != Qos::kAtMostOnce && !may_be_known &&
-      needs_.fanout.is_blocked(slot.session.key.tenant, publish, now)) {
-    needs_.probe.publish_blocked();
-    return ReasonCode::kQuotaExceeded;
-  }
   return ReasonCode::kSuccess;
 }
 
-bool PublishFlow::cannot_be_retained(bool has_place) const {
-  if (!has_place) {
-    needs_.probe.retained_refused();
-  }
-  return !has_place;
-}
-
-bool PublishFlow::is_too_much_for_disk(const mqtt::Publish& publish) const {
-  const ShardSettings& shards = needs_.settings.shards;
-  return shards.is_too_large(publish.payload.size(), publish.properties.raw().size()) ||
-         (shards.space_is_low != nullptr && shards.space_is_low->load(std::memory_order_relaxed));
-}
-
-[[gnu::cold, gnu::noinline]] void PublishFlow::refuse(Connection& connection,
-                                                      const mqtt::Publish& publish,
-                                                      ReasonCode reason, bool is_queue_full) {
+void PublishFlow::note_refusal(const Connection& connection, const mqtt::Publish& publish,
+                               ReasonCode reason, bool is_queue_full) {
   needs_.probe.publish_refused(is_queue_full);
   if (const session::Traces* traces = needs_.probe.traces()) {
     traces->note({client_id_of(connection), connection.address, publish.topic}, "refused", [&] {
@@ -228,12 +199,13 @@ bool PublishFlow::is_too_much_for_disk(const mqtt::Publish& publish) const {
              " topic=" + session::Traces::shortened(publish.topic);
     });
   }
+}
+
+[[gnu::cold, gnu::noinline]] void PublishFlow::refuse(Connection& connection,
+                                                      const mqtt::Publish& publish,
+                                                      ReasonCode reason, bool is_queue_full) {
+  note_refusal(connection, publish, reason, is_queue_full);
   if (publish.qos == Qos::kAtMostOnce) {
-    return;
-  }
-  const bool is_for_shard = publish.qos == Qos::kExactlyOnce && connection.slot()->is_durable();
-  if (is_for_shard && publish.dup && !is_queue_full) {
-    needs_.durable.refuse(connection, publish.packet_id, reason);
     return;
   }
   if (!mqtt::is_v5(connection.version) && reason == ReasonCode::kQuotaExceeded) {
@@ -242,7 +214,8 @@ bool PublishFlow::is_too_much_for_disk(const mqtt::Publish& publish) const {
                                 is_queue_full ? kQueueIsFull : std::string_view());
     return;
   }
-  if (is_for_shard && needs_.durable.has_unanswered(connection)) {
+  const bool is_for_shard = publish.qos == Qos::kExactlyOnce && connection.slot()->is_durable();
+  if (is_for_shard && (publish.dup || needs_.durable.has_unanswered(connection))) {
     // MQTT-4.6.0-3: the refusal follows the PUBRECs of earlier publishes.
     needs_.durable.refuse(connection, publish.packet_id, reason);
     return;
@@ -251,25 +224,39 @@ bool PublishFlow::is_too_much_for_disk(const mqtt::Publish& publish) const {
   needs_.pending_acks.confirm(connection, publish.qos, publish.packet_id, reason, is_queue_full);
 }
 
-[[gnu::cold, gnu::noinline]] bool PublishFlow::refuse_for_queue(Connection& connection,
-                                                                const mqtt::Publish& publish) {
+[[gnu::cold, gnu::noinline]] bool PublishFlow::refuse_at_limit(Connection& connection,
+                                                               const mqtt::Publish& publish,
+                                                               Verdict verdict) {
   const SessionSlot& slot = *connection.slot();
+  const bool is_queue_full = verdict == Verdict::kQueueFull;
   const bool is_resent = publish.dup && slot.is_durable();
-  if (is_resent && mqtt::is_v5(connection.version) && publish.qos == Qos::kExactlyOnce) {
-    // An error would be false if the shard has accepted the first attempt.
-    if (note_qos2(connection, publish.packet_id)) {
-      needs_.probe.publish_refused(true);
-      needs_.durable.refuse_unless_known(connection, publish.packet_id, ReasonCode::kQuotaExceeded);
+  // A 3.x client resends before it acknowledges anything. If that closed each of its connections,
+  // it could never drain a full queue of its own.
+  if (is_queue_full && is_resent && !mqtt::is_v5(connection.version) && connection.queue_refuses) {
+    return false;
+  }
+  // The first attempt came on this connection. If it still waits, its PUBREC answers both.
+  if (publish.qos == Qos::kExactlyOnce && slot.session.received_qos2.contains(publish.packet_id)) {
+    if (!slot.in_shard->unanswered.contains(publish.packet_id)) {
+      needs_.pending_acks.confirm(connection, publish.qos, publish.packet_id);
     }
     return true;
   }
-  // A 3.x client resends before it acknowledges anything. If that closed each of its connections,
-  // it could never drain a full queue of its own.
-  if (is_resent && !mqtt::is_v5(connection.version) && !is_too_much_for_disk(publish) &&
-      connection.queue_refuses) {
-    return false;
+  if (verdict == Verdict::kRetainedFull) {
+    needs_.probe.retained_refused();
+  } else if (verdict == Verdict::kShardDown) {
+    rare_branch<"a publish needs a shard that is down">();
+    needs_.probe.publish_blocked();
   }
-  refuse(connection, publish, ReasonCode::kQuotaExceeded, true);
+  // A refusal would be false if the shard has accepted an earlier attempt.
+  if (publish.qos != Qos::kExactlyOnce || !is_resent) {
+    refuse(connection, publish, ReasonCode::kQuotaExceeded, is_queue_full);
+  } else if (planted(Mutant::kResendPassesLimits)) {
+    return false;
+  } else if (note_qos2(connection, publish.packet_id)) {
+    note_refusal(connection, publish, ReasonCode::kQuotaExceeded, is_queue_full);
+    needs_.durable.refuse_unless_known(connection, publish.packet_id);
+  }
   return true;
 }
 

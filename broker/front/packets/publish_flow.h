@@ -4,6 +4,7 @@
 #pragma once
 
 #include "broker/front/connections/lifecycle.h"
+#include "broker/front/fanout/acceptance.h"
 #include "broker/front/packets/durable_exchange.h"
 #include "broker/front/retained/retained_quota.h"
 #include "broker/front/shards/pending_acks.h"
@@ -15,6 +16,7 @@ class PublishFlow {
   struct Needs {
     const FrontSettings& settings;
     const access::Policy& policy;
+    const Acceptance& acceptance;
     Fanout& fanout;
     Retained& retained;
     RetainedQuota& retained_quota;
@@ -30,8 +32,8 @@ class PublishFlow {
   void receive(Connection& connection, const mqtt::Frame& frame, Instant now);
   // Returns the payload of a PUBLISH at QoS 1 or 2 if the other nodes would get it in pieces, and
   // otherwise nothing. This has no effect, so `receive` may still refuse the packet.
-  [[nodiscard]] ByteView payload_for_shards(const Connection& connection,
-                                            const mqtt::Frame& frame) const;
+  [[nodiscard]] ByteView payload_for_shards(const Connection& connection, const mqtt::Frame& frame,
+                                            Instant now) const;
 
  private:
   // Tells watches and Stages about an accepted publish. Returns true if it is timed.
@@ -43,17 +45,15 @@ class PublishFlow {
   // Sets or uses a Topic Alias, and removes it from the packet. Returns success, or the reason why
   // the connection has to end.
   [[nodiscard]] mqtt::ReasonCode resolve_alias(Connection& connection, mqtt::Publish& packet);
-  // Returns success, or the reason to refuse the publish. `has_place` comes from
-  // RetainedQuota::take.
-  [[nodiscard]] mqtt::ReasonCode check(const SessionSlot& slot, const mqtt::Publish& publish,
-                                       bool has_place, Instant now) const;
-  // Returns true, and counts the refusal, if the message would exceed the retained limits.
-  [[nodiscard]] bool cannot_be_retained(bool has_place) const;
-  [[nodiscard]] bool is_too_much_for_disk(const mqtt::Publish& publish) const;
+  // Returns success, or the reason why the client may not publish to this topic.
+  [[nodiscard]] mqtt::ReasonCode check(const SessionSlot& slot, const mqtt::Publish& publish) const;
+  void note_refusal(const Connection& connection, const mqtt::Publish& publish,
+                    mqtt::ReasonCode reason, bool is_queue_full);
   void refuse(Connection& connection, const mqtt::Publish& publish, mqtt::ReasonCode reason,
               bool is_queue_full = false);
-  // Refuses a publish that a full queue would get. Returns false if it has to be accepted.
-  [[nodiscard]] bool refuse_for_queue(Connection& connection, const mqtt::Publish& publish);
+  // Carries out a verdict against the publish. Returns false if it has to be accepted all the same.
+  [[nodiscard]] bool refuse_at_limit(Connection& connection, const mqtt::Publish& publish,
+                                     Verdict verdict);
   // Records the packet id of a new QoS 2 publish. If too many ids are open, ends the connection and
   // returns false.
   [[nodiscard]] bool note_qos2(Connection& connection, mqtt::PacketId id);

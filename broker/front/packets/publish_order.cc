@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/encoding/big_endian.h"
+#include "base/telemetry/rare_branch.h"
 #include "broker/front/common/mutant.h"
 #include "broker/front/state/session_table.h"
 #include "broker/records/message_record.h"
@@ -72,9 +73,7 @@ bool PublishOrder::holds_publish(Connection& connection, const mqtt::Frame& fram
     }
   } else if (qos == mqtt::Qos::kAtLeastOnce) {
     Last& last = last_of(Table::kAtLeastOnce, hash);
-    waits = waits_for_acks(connection, way.ordered ? last.direct : last.ordered) ||
-            (connection.answered_early &&
-             waits_for_early(connection, last_of(Table::kEarly, hash), way.ordered, now));
+    waits = waits_for_acks(connection, way.ordered ? last.direct : last.ordered);
     if (!waits) {
       (way.ordered ? last.ordered : last.direct) = needs_.pending_acks.next_number();
     }
@@ -99,34 +98,8 @@ bool PublishOrder::holds_subscription(Connection& connection, const mqtt::Frame&
 }
 
 bool PublishOrder::waits_for_acks(const Connection& connection, std::uint64_t last) {
-  const std::uint64_t first =
-      connection.pending_acks == nullptr ? 0 : connection.pending_acks->first;
-  if (first == 0 || last < first) {
+  if (!needs_.pending_acks.may_be_unsafe(connection, last)) {
     return false;
-  }
-  needs_.pending_acks.then([this, id = connection.id] { resume(id); });
-  return true;
-}
-
-// An empty record in each lane shows when the publishes that got an early PUBACK have arrived.
-bool PublishOrder::waits_for_early(const Connection& connection, Last& last, bool ordered,
-                                   Instant now) {
-  std::uint64_t& first = connection.slot()->in_shard->first_early;
-  if (!ordered) {
-    last.direct = ++count_;
-    first = first == 0 ? count_ : first;
-  }
-  if (!ordered || first == 0 || last.direct < first) {
-    return false;
-  }
-  first = 0;
-  const SharedText nothing = records::shared_record({.qos = mqtt::Qos::kAtMostOnce});
-  for (std::uint16_t shard = 0; shard < needs_.link.shard_count(); ++shard) {
-    if (!needs_.leases.is_down(ShardId(shard), now)) {
-      needs_.link.enqueue(
-          ShardId(shard), nothing,
-          {ShardWaiter::Kind::kPublish, needs_.pending_acks.add_without_client(1, 0)});
-    }
   }
   needs_.pending_acks.then([this, id = connection.id] { resume(id); });
   return true;
@@ -200,6 +173,7 @@ void PublishOrder::advance(Instant now) {
     if (!is_a_shard_down(now)) {
       break;
     }
+    rare_branch<"a wait for copies is given up">();
     end_wait(*number, false);
   }
   if (!without_room_.empty() && !needs_.ordered.is_full()) {

@@ -62,9 +62,8 @@ class PublishOrder {
     std::uint64_t ordered = 0;
   };
   enum class Table : std::uint8_t {
-    kAtLeastOnce,  // It has the numbers of PendingAcks; the others have those of `count_`.
+    kAtLeastOnce,  // It has the numbers of PendingAcks; the other has those of `count_`.
     kExactlyOnce,
-    kEarly,  // QoS 1 publishes that are acknowledged before they arrive (P-16).
   };
 
   [[nodiscard]] bool holds_publish(Connection& connection, const mqtt::Frame& frame, Instant now);
@@ -72,8 +71,6 @@ class PublishOrder {
                                         Instant now);
   // These functions arrange for the connection to be resumed if they return true.
   [[nodiscard]] bool waits_for_acks(const Connection& connection, std::uint64_t last);
-  [[nodiscard]] bool waits_for_early(const Connection& connection, Last& last, bool ordered,
-                                     Instant now);
   [[nodiscard]] bool waits_for_exchanges(const Connection& connection, Last& last, bool ordered,
                                          Instant now);
   [[nodiscard]] Last& last_of(Table table, std::size_t hash);
@@ -82,7 +79,7 @@ class PublishOrder {
   void resume(ConnectionId id);
 
   Needs needs_;
-  std::array<std::vector<Last>, 3> tables_;  // Each is empty until it is used.
+  std::array<std::vector<Last>, 2> tables_;  // Each is empty until it is used.
   std::uint64_t count_ = 0;
   std::vector<ConnectionId> without_room_;  // These wait while OrderedPublishes is full.
 };

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/check.h"
 #include "broker/front/common/mutant.h"
 #include "broker/front/fanout/shared/group_storage.h"
 #include "broker/mqtt/text/queue_prefix.h"
@@ -121,7 +122,8 @@ mqtt::ReasonCode SubscribeFlow::subscribe_one(SessionSlot& slot, const mqtt::Fil
     needs_.throttle.note_refusal(*slot.connection, RateLimit::kSubscriptions);
     return ReasonCode::kQuotaExceeded;
   }
-  const bool is_new = needs_.subscriptions.add(slot, request, subscribed.identifier, allowed);
+  const bool is_new = needs_.subscriptions.change(slot, request, subscribed.identifier, allowed,
+                                                  subscribed.reply.way);
   // E-026: a shared subscription gets no retained messages, as they are for no particular member.
   const bool reads_retained = !is_shared && needs_.settings.offers.retained_messages &&
                               wants_retained(request.options.retain_handling, is_new);
@@ -222,6 +224,8 @@ void SubscribeFlow::unsubscribe(Connection& connection, const mqtt::Frame& frame
       .connection = connection.id, .packet_id = packet->packet_id, .unsubscribes = true};
   std::vector<std::string> ended;
   const auto end_one = [&](mqtt::TopicFilter filter) {
+    reply.way.leaves_shard =
+        reply.way.leaves_shard || needs_.subscriptions.hides_direct(slot, filter);
     if (end(slot, filter)) {
       ended.emplace_back(filter.text());
       announce({.filter = filter}, reply);
@@ -241,6 +245,12 @@ void SubscribeFlow::unsubscribe(Connection& connection, const mqtt::Frame& frame
     const bool existed = ended.size() > ended_before;
     reply.reason_codes.push_back(
         std::byte(existed ? ReasonCode::kSuccess : ReasonCode::kNoSubscriptionExisted));
+  }
+  // An earlier UNSUBSCRIBE may have ended the filter only here, so this reply follows its commit.
+  if (ended.empty() && slot.is_durable() && slot.in_shard->open_subscribes > 0) {
+    mqtt::FilterRequests all = packet->requests;
+    CHECK(all.next(request));
+    ended.emplace_back(request.filter.text());
   }
   if (!slot.is_durable() || ended.empty()) {
     needs_.replies.add(std::move(reply));

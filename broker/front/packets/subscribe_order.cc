@@ -15,9 +15,8 @@ bool SubscribeOrder::must_wait(Connection& connection, InShard& session, const m
     if (!is_acknowledged_publish(frame)) {
       return false;  // A QoS 0 publish is routed by this front's own tables.
     }
-  } else {
-    const bool has_pending_acks =
-        connection.pending_acks != nullptr && connection.pending_acks->first != 0;
+  } else if (!session.changes_way) {
+    const bool has_pending_acks = pending_acks_->may_be_unsafe(connection);
     if (!has_pending_acks && session.unanswered.size() == 0) {
       return false;
     }

@@ -1,7 +1,8 @@
 // Makes the packets of one connection take effect in order. A session in a shard receives
 // subscriptions and publishes by different paths. So a QoS 1 or 2 publish waits for the replies to
 // earlier SUBSCRIBE and UNSUBSCRIBE packets, and those packets wait until earlier publishes are
-// committed. Meanwhile the front reads nothing more from that client.
+// committed. They also wait for a change of way (P-26). Meanwhile the front reads
+// nothing more from that client.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -31,9 +32,9 @@ class SubscribeOrder {
            !(is_publish && slot->in_shard->open_subscribes == 0) &&
            must_wait(connection, *slot->in_shard, frame);
   }
-  // Records that a SUBSCRIBE or UNSUBSCRIBE was passed to the session's shard.
+  // Records that the session's shard has a request that later publishes must wait for.
   static void asked(InShard& session) { ++session.open_subscribes; }
-  // Records that the client gets its SUBACK or UNSUBACK.
+  // Records that the client gets the reply to that request.
   void answered(Connection& connection);
   // Records that a PUBREC or PUBCOMP was sent to the client.
   void received(Connection& connection) { resume(connection); }

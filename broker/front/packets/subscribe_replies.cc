@@ -9,22 +9,43 @@ namespace godwit::front {
 void SubscribeReplies::add(SubscribeReply reply, const SessionSlot& slot,
                            records::Command command) {
   const std::uint64_t barrier = next_barrier_++;
-  needs_.link.request(slot.in_shard->shard, std::move(command),
-                      {ShardWaiter::Kind::kSubscribe, barrier});
-  SubscribeOrder::asked(*slot.in_shard);
-  const bool subscribes = !reply.unsubscribes;
-  waiting_.emplace(barrier, Waiting{std::move(reply), true});
-  if (planted(Mutant::kSubackBeforeCommit) && subscribes) {
+  const ShardWaiter waiter{ShardWaiter::Kind::kSubscribe, barrier};
+  InShard& session = *slot.in_shard;
+  SubscribeOrder::asked(session);
+  const Waiting& waiting = waiting_.emplace(barrier, Waiting{std::move(reply), true}).first->second;
+  session.changes_way = waiting.way.is_any();
+  if (waiting.way.leaves_shard) {
+    session.deferred = std::make_unique<records::Request>(records::Request{
+        needs_.settings.self, session.shard, token_of(waiter), std::move(command)});
+    needs_.link.await_drain({ShardWaiter::Kind::kDeferred, session.connection.value()});
+    return;
+  }
+  needs_.link.request(session.shard, std::move(command), waiter);
+  if (planted(Mutant::kSubackBeforeCommit) && !waiting.unsubscribes && !waiting.way.is_any()) {
     committed(barrier);
   }
 }
 
 void SubscribeReplies::committed(std::uint64_t barrier) {
   const auto found = waiting_.find(barrier);
-  if (found != waiting_.end()) {
-    Waiting waiting = std::move(found->second);
-    waiting_.erase(found);
-    confirm_routes(std::move(waiting));
+  if (found == waiting_.end()) {
+    return;
+  }
+  if (found->second.way.rises.empty()) {
+    confirm_routes(std::move(waiting_.extract(found).mapped()));
+  } else {
+    needs_.link.await_drain({ShardWaiter::Kind::kDrain, barrier});
+  }
+}
+
+void SubscribeReplies::drained(std::uint64_t barrier) {
+  confirm_routes(std::move(waiting_.extract(barrier).mapped()));
+}
+
+void SubscribeReplies::send_deferred(records::ConnectionNumber number) {
+  const Connection* connection = needs_.connections.find(number);
+  if (connection != nullptr && connection->is<Open>()) {
+    needs_.link.send_deferred(*connection->slot()->in_shard);
   }
 }
 
@@ -86,6 +107,10 @@ void SubscribeReplies::route_confirmed(std::uint64_t barrier) {
 
 void SubscribeReplies::finish(const Waiting& waiting) {
   Connection* connection = needs_.connections.find(waiting.connection);
+  if (waiting.way.is_any() && connection != nullptr && connection->is<Open>()) {
+    needs_.subscriptions.confirm(*connection->slot(), waiting.way);
+    connection->slot()->in_shard->changes_way = false;
+  }
   if (connection != nullptr && waiting.is_asked) {
     needs_.order.answered(*connection);
   }

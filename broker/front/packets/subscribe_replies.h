@@ -14,6 +14,7 @@
 
 #include "broker/front/connections/lifecycle.h"
 #include "broker/front/fanout/long_fanouts.h"
+#include "broker/front/fanout/subscriptions.h"
 #include "broker/front/packets/subscribe_order.h"
 #include "broker/front/shards/pending_retained.h"
 
@@ -27,6 +28,7 @@ struct SubscribeReply {
   std::vector<std::uint64_t> reads;  // Reads of retained messages, which begin after the SUBACK.
   std::vector<std::uint64_t> stored_groups;     // Groups that shards must store before the SUBACK.
   std::vector<ClientEvents::Filter> announced;  // The client event names these filters.
+  WayChange way = {};
 };
 
 class SubscribeReplies {
@@ -43,6 +45,7 @@ class SubscribeReplies {
     SubscribeOrder& order;
     Wire& wire;
     ClientEvents& events;
+    Subscriptions& subscriptions;
   };
   explicit SubscribeReplies(const Needs& needs) : needs_(needs) {}
 
@@ -55,6 +58,9 @@ class SubscribeReplies {
   // refused.
   void committed(std::uint64_t barrier);
   void not_committed(std::uint64_t barrier);
+  // These two go on when the messages that took the old way have arrived.
+  void send_deferred(records::ConnectionNumber number);
+  void drained(std::uint64_t barrier);
   // Counts one confirmation that the routes of a SUBSCRIBE are known.
   void route_confirmed(std::uint64_t barrier);
 

@@ -16,13 +16,6 @@ constexpr std::size_t kParts = 16;
 // because the client does not read its replies.
 constexpr Duration kPatience = std::chrono::seconds(1);
 
-// Returns true for a possible QoS 2 resend. Refusing it could reject an already accepted message.
-bool may_be_known(const SessionSlot& slot, const mqtt::Publish& publish) {
-  return publish.qos == mqtt::Qos::kExactlyOnce &&
-         ((slot.is_durable() && publish.dup) ||
-          slot.session.received_qos2.contains(publish.packet_id));
-}
-
 }  // namespace
 
 // --- clients -------------------------------------------------------------------------------------
@@ -50,8 +43,7 @@ std::optional<RetainedQuota::Client> RetainedQuota::client_of(const Connection& 
                                                               Instant now) const {
   auto publish =
       mqtt::decode_publish(frame, decode_context(connection, needs_.settings.limits.codec));
-  if (!publish || publish->payload.empty() || publish->message_expiry_interval == 0U ||
-      may_be_known(*connection.slot(), *publish)) {
+  if (!publish || publish->payload.empty() || publish->message_expiry_interval == 0U) {
     return std::nullopt;
   }
   if (publish->topic.empty() && connection.aliases != nullptr && publish->topic_alias != 0) {

@@ -11,6 +11,9 @@ namespace {
 
 // No connection has this index.
 constexpr ConnectionId kWithoutClient{ConnectionIndex(UINT32_MAX), 0};
+constexpr ConnectionId kAnsweredEarly{ConnectionIndex(UINT32_MAX), 1};
+// Such publishes are in no client's line, so their bytes have to bound their number too.
+constexpr std::size_t kEarlyEntryBytes = 64;
 
 // Returns false if the packet is too large for the client (MQTT-3.4.2-2).
 [[gnu::cold, gnu::noinline]] bool tell_queue_full(Wire& wire, Connection& connection,
@@ -56,6 +59,27 @@ std::uint64_t PendingAcks::add_without_client(std::uint32_t parts, std::size_t b
       {.pending_ack = {.parts = parts, .bytes = bytes}, .connection = kWithoutClient});
   bytes_ += bytes;
   return next_number() - 1;
+}
+
+std::uint64_t PendingAcks::add_early(Connection& connection, std::uint32_t parts,
+                                     std::size_t bytes) {
+  const std::uint64_t number = add_without_client(parts, bytes + kEarlyEntryBytes);
+  at(number).connection = kAnsweredEarly;
+  if (connection.pending_acks == nullptr) {
+    connection.pending_acks = std::make_unique<PendingAckLine>();
+  }
+  connection.pending_acks->last_early = number;
+  if (bytes_ >= limits_.waiting_bytes_max) {
+    connection.pending_acks->held_back = true;
+    held_back_.insert(connection.id);
+  }
+  return number;
+}
+
+bool PendingAcks::may_be_unsafe(const Connection& connection, std::uint64_t up_to) const {
+  const PendingAckLine* line = connection.pending_acks.get();
+  return line != nullptr && ((line->first != 0 && line->first <= up_to) ||
+                             first_ <= std::min(line->last_early, up_to));
 }
 
 bool PendingAcks::has_one_of_a_client() const {
@@ -105,6 +129,8 @@ void PendingAcks::part_done(std::uint64_t number) {
       line.held_back = false;
       wire_->effect(ResumeInput{connection->id.index});
     }
+  } else if (at(number).connection == kAnsweredEarly) {
+    bytes_ -= std::exchange(at(number).pending_ack.bytes, kEarlyEntryBytes) - kEarlyEntryBytes;
   } else if (const auto report = reports_.extract(number)) {
     report.mapped().done(report.mapped().is_safe);
   }

@@ -51,6 +51,12 @@ class PendingAcks {
   void report_to(std::uint64_t number, std::function<void(bool)> done) {
     reports_[number].done = std::move(done);
   }
+  // Adds a publish that the caller acknowledges at once (P-16), so that bounds and takeovers cover
+  // it.
+  std::uint64_t add_early(Connection& connection, std::uint32_t parts, std::size_t bytes);
+  // Returns true if a publish of this client with at most this number may still be on its way.
+  [[nodiscard]] bool may_be_unsafe(const Connection& connection,
+                                   std::uint64_t up_to = UINT64_MAX) const;
   // Notes that the publish may not be safe. Returns its connection, which must be closed, or null.
   [[nodiscard]] Connection* fail(std::uint64_t number);
   [[nodiscard]] std::uint64_t next_number() const { return first_ + entries_.size(); }

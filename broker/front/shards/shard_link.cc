@@ -17,6 +17,12 @@ void ShardLink::request(ShardId shard, records::Command command, ShardWaiter wai
   mail_.requests.push_back({settings_->self, shard, token_of(waiter), std::move(command), until});
 }
 
+void ShardLink::send_deferred(InShard& session) {
+  if (const auto request = std::move(session.deferred)) {
+    mail_.requests.push_back(std::move(*request));
+  }
+}
+
 void ShardLink::acknowledge(const InShard& session, records::Ack ack, ShardWaiter waiter) {
   if (!mail_.requests.empty() && mail_.requests.back().shard == session.shard) {
     auto* last = std::get_if<records::Acks>(&mail_.requests.back().command);
@@ -36,8 +42,13 @@ void ShardLink::tell_nodes(TenantId tenant, std::string_view filter, mqtt::Qos g
 }
 
 void ShardLink::enqueue(ShardId shard, SharedText record, ShardWaiter waiter, Instant received) {
-  mail_.publishes.push_back(
-      {settings_->self, shard, token_of(waiter), std::move(record), received});
+  mail_.publishes.push_back({settings_->self,
+                             shard,
+                             token_of(waiter),
+                             std::move(record),
+                             received,
+                             {},
+                             waiter.kind == ShardWaiter::Kind::kEarly});
 }
 
 std::uint64_t ShardLink::catch_up() {

@@ -39,6 +39,9 @@ struct ShardWaiter {
     kPayload,         // A connection whose large payload goes ahead, by connection number.
     kArrival,         // Messages that a shard passes on (shards/ordered_publishes.h).
     kRenewal,         // A connection that has renewed its login, by connection number.
+    kEarly,           // A publish that has its PUBACK already, by its number in PendingAcks.
+    kDrain,           // A committed SUBSCRIBE that waits for the messages on the direct way.
+    kDeferred,        // A connection with a deferred request, by connection number.
   };
   Kind kind = Kind::kNobody;
   std::uint64_t number = 0;  // At most 56 bits.
@@ -93,6 +96,12 @@ class ShardLink {
   // Asks for a reply when the other nodes know all routes passed to `tell_nodes` so far.
   void await_nodes(ShardWaiter waiter) {
     mail_.node_barriers.push_back({settings_->self, token_of(waiter)});
+  }
+  // Sends the session's deferred request, if it has one. Call it before a request that must follow.
+  void send_deferred(InShard& session);
+  // Waits until all that any node has routed so far has arrived (P-26).
+  void await_drain(ShardWaiter waiter) {
+    mail_.node_barriers.push_back({settings_->self, token_of(waiter), true});
   }
 
   // Asks for a reply when all fronts of this node know the messages that were retained before this

@@ -28,16 +28,19 @@ std::uint32_t ShardPublisher::answers(const mqtt::Publish& publish, const Source
          (source.retained != nullptr ? 1U : 0U);
 }
 
-void ShardPublisher::send(const mqtt::Publish& publish, const Source& source,
-                          std::uint64_t pending_ack) {
+void ShardPublisher::enqueue(ShardId shard, SharedText record, ShardWaiter waiter,
+                             const Source& source) {
+  link_->enqueue(shard, std::move(record), waiter, source.routed);
+  link_->mail().publishes.back().connection = source.connection;
+}
+
+void ShardPublisher::send(const mqtt::Publish& publish, const Source& source, ShardWaiter waiter) {
   if (publish.qos == mqtt::Qos::kAtMostOnce) {
     if (source.retained != nullptr) {
       store_newest(*source.retained, source);
     }
     return;
   }
-  const ShardWaiter waiter{
-      pending_ack == 0 ? ShardWaiter::Kind::kNobody : ShardWaiter::Kind::kPublish, pending_ack};
   const SharedText record = to_shared_record(publish, source.tenant, source.publisher);
   if (source.retained != nullptr) {
     outdate(source.tenant, publish.topic);
@@ -53,11 +56,11 @@ void ShardPublisher::send(const mqtt::Publish& publish, const Source& source,
     if (!groups.empty()) {
       its = records::with_groups(its, records::GroupList(groups));
     }
-    link_->enqueue(shard, std::move(its), waiter, source.routed);
+    enqueue(shard, std::move(its), waiter, source);
   }
   source.groups_apart.for_each([&](records::GroupId group) {
     const ShardId shard = records::shard_of(group, link_->shard_count());
-    link_->enqueue(shard, record, waiter, source.routed);
+    enqueue(shard, record, waiter, source);
     link_->mail().publishes.back().group = group;
   });
 }
@@ -72,8 +75,8 @@ void ShardPublisher::send_ordered(const mqtt::Publish& publish, const Source& so
     return;
   }
   ordered_.begin(pending_ack, to, record.size());
-  link_->enqueue(*to.retained, records::with_itinerary(record, to),
-                 until_stored(waiter, source.routed), source.routed);
+  enqueue(*to.retained, records::with_itinerary(record, to), until_stored(waiter, source.routed),
+          source);
 }
 
 bool ShardPublisher::is_storing(TenantId tenant, const mqtt::TopicName& topic) const {
@@ -90,9 +93,8 @@ void ShardPublisher::outdate(TenantId tenant, const mqtt::TopicName& topic) {
 
 void ShardPublisher::store_retained(const mqtt::Publish& publish, const Source& source,
                                     const std::string& record, ShardWaiter waiter) {
-  link_->enqueue(shard_of(source.tenant, publish.topic), records::to_retain(record),
-                 link_->is_clustered() ? until_stored(waiter, source.routed) : waiter,
-                 source.routed);
+  enqueue(shard_of(source.tenant, publish.topic), records::to_retain(record),
+          link_->is_clustered() ? until_stored(waiter, source.routed) : waiter, source);
 }
 
 ShardWaiter ShardPublisher::until_stored(ShardWaiter waiter, Instant routed) {

@@ -16,6 +16,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include <optional>
 #include "broker/front/shards/ordered_publishes.h"
 #include "broker/front/shards/pending_acks.h"
 #include "broker/front/shards/pending_retained.h"
@@ -44,6 +45,7 @@ class ShardPublisher {
     records::GroupList groups = {};  // The matching shared groups that those shards store.
     // Each of these groups gets a publish of its own, which may go straight to a member (P-11).
     records::GroupList groups_apart = {};
+    std::optional<records::ConnectionNumber> connection = {};  // Its client waits for the shards.
   };
   // Drops the topic's waiting QoS 0 retained message, because a newer message replaces it.
   void outdate(TenantId tenant, const mqtt::TopicName& topic);
@@ -56,8 +58,8 @@ class ShardPublisher {
   }
   // Returns how many replies a publish needs before it may be acknowledged.
   [[nodiscard]] std::uint32_t answers(const mqtt::Publish& publish, const Source& source) const;
-  // Sends the publish to its shards. Each reply counts towards `pending_ack`, unless that is 0.
-  void send(const mqtt::Publish& publish, const Source& source, std::uint64_t pending_ack);
+  // Sends the publish to its shards. Each reply goes to `waiter`.
+  void send(const mqtt::Publish& publish, const Source& source, ShardWaiter waiter);
   // Sends a QoS 1 publish only to the shard of its topic, which passes it on (P-24). It has one
   // reply.
   void send_ordered(const mqtt::Publish& publish, const Source& source,
@@ -77,6 +79,7 @@ class ShardPublisher {
   [[nodiscard]] bool is_storing(TenantId tenant, const mqtt::TopicName& topic) const;
 
  private:
+  void enqueue(ShardId shard, SharedText record, ShardWaiter waiter, const Source& source);
   static constexpr std::size_t kStoringBytesMax = std::size_t{32} << 20U;
 
   void store_retained(const mqtt::Publish& publish, const Source& source, const std::string& record,

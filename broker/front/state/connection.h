@@ -82,9 +82,10 @@ struct LoginState {
 struct PendingAckLine {
   std::uint64_t first = 0;  // Number of the next acknowledgement to send; 0 means none.
   std::uint64_t last = 0;
+  std::uint64_t last_early = 0;  // Number of the last publish that was acknowledged early.
+  std::uint64_t fanout = 0;      // Number of the acknowledgement that waits for a long fan-out.
   std::uint32_t count = 0;
-  std::uint64_t fanout = 0;  // Number of the acknowledgement that waits for a long fan-out.
-  bool held_back = false;    // Nothing is read from this client.
+  bool held_back = false;  // Nothing is read from this client.
 };
 
 // Holds what a TLS handshake has proven. The texts are those of PeerIdentity.

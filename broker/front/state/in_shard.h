@@ -7,10 +7,12 @@
 #include <map>
 #include <optional>
 
+#include <memory>
 #include "base/time.h"
 #include "broker/front/state/pending_connect.h"
 #include "broker/mqtt/types/reason_code.h"
 #include "broker/records/commands/command.h"
+#include "broker/records/shard_mail.h"
 #include "broker/session/packet_id_set.h"
 
 namespace godwit::front {
@@ -59,12 +61,13 @@ struct InShard {
   // Number of the client's SUBSCRIBEs and UNSUBSCRIBEs without a reply yet
   // (packets/subscribe_order.h).
   std::uint32_t open_subscribes = 0;
-  // These are counts of packets/publish_order.h. The session's QoS 2 publishes before the first
-  // have reached their destinations; 0 means that those of an earlier connection may not have. The
-  // second is the first publish that was acknowledged early and may still be in a lane; 0 means
-  // none.
+  // The session's QoS 2 publishes before this count of packets/publish_order.h have reached their
+  // destinations; 0 means that those of an earlier connection may not have.
   std::uint64_t arrived_before = 0;
-  std::uint64_t first_early = 0;
+  // This request waits until the messages on the shard's way have arrived (fanout/way_change.h).
+  std::unique_ptr<records::Request> deferred;
+  bool changes_way = false;
+  bool has_had_direct = false;  // The session has had a filter at QoS 0 during this connection.
   // The client's next packet waits for those replies, or for earlier publishes.
   bool is_held_in_order = false;
   // The number of queued messages that may still be counted as the cost of the session's admission.

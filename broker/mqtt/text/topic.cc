@@ -228,4 +228,21 @@ std::string_view explain(TopicError error) {
   return "it is not valid";
 }
 
+bool patterns_overlap(std::string_view first, std::string_view second) {
+  TopicLevels ones(first);
+  TopicLevels others(second);
+  while (true) {
+    std::string_view one;
+    std::string_view other;
+    const bool has_one = ones.next(one);
+    const bool has_other = others.next(other);
+    if (one == "#" || other == "#" || (!has_one && !has_other)) {
+      return true;
+    }
+    if (has_one != has_other || (one != other && one != "+" && other != "+")) {
+      return false;
+    }
+  }
+}
+
 }  // namespace godwit::mqtt

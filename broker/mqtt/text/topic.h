@@ -103,5 +103,7 @@ class TopicFilter {
 // Returns whether the pattern of `filter` matches `name`, following section 4.7 level by level. The
 // code is short and slow on purpose: it is the test oracle of every index, and suits single checks.
 [[nodiscard]] bool matches(TopicFilter filter, TopicName name);
+// Returns whether some topic fits the levels of both patterns. A $ is an ordinary character here.
+[[nodiscard]] bool patterns_overlap(std::string_view first, std::string_view second);
 
 }  // namespace godwit::mqtt

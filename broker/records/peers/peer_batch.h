@@ -160,6 +160,9 @@ struct PeerBatch {
   NodeRoutes node_routes;
   // Version of the reader's node_routes that every front of the writer knows.
   std::uint64_t knows_version = 0;
+  // These are rounds of broker/shard_server/server/routes/drains.h; 0 means none.
+  std::uint64_t drain_request = 0;
+  std::uint64_t drained = 0;
   std::vector<Relayed> relayed;  // Messages for the reader, or for the reader to pass on.
   // Statuses of all nodes that the writer knows. They are sent with a lease_request.
   std::vector<NodeStatus> statuses;
@@ -186,9 +189,10 @@ struct PeerBatch {
            unregistered.empty() && batches.empty() && requests.empty() && leases.empty() &&
            attach_replies.empty() && lanes.empty() && answers.empty() && read_queries.empty() &&
            read_indexes.empty() && node_routes.version == 0 && knows_version == 0 &&
-           relayed.empty() && leaders.empty() && outline_requests.empty() &&
-           outline_pieces.empty() && witness_query.number == 0 && witness_reply.number == 0 &&
-           revocations.empty() && group_queries.empty() && group_hints.empty() && !is_farewell;
+           drain_request == 0 && drained == 0 && relayed.empty() && leaders.empty() &&
+           outline_requests.empty() && outline_pieces.empty() && witness_query.number == 0 &&
+           witness_reply.number == 0 && revocations.empty() && group_queries.empty() &&
+           group_hints.empty() && !is_farewell;
   }
 };
 

@@ -441,7 +441,9 @@ Result<PeerBatch, RecordError> decode_peer_batch(ByteView bytes, std::uint16_t s
                        .hears = from->hears(),
                        .has_read = from->has_read(),
                        .written = duration(from->written_ms()),
-                       .knows_version = from->knows_version()};
+                       .knows_version = from->knows_version(),
+                       .drain_request = from->drain_request(),
+                       .drained = from->drained()};
   reader.read_questions(*from, peer_batch);
   reader.read_answers(*from, peer_batch);
   reader.read_outlines(*from, peer_batch);

@@ -393,6 +393,8 @@ Bytes encode(PeerBatch peer_batch, bool shares_messages) {
   to.set_has_read(peer_batch.has_read);
   to.set_written_ms(static_cast<std::uint64_t>(peer_batch.written.count()));
   to.set_knows_version(peer_batch.knows_version);
+  to.set_drain_request(peer_batch.drain_request);
+  to.set_drained(peer_batch.drained);
   if (peer_batch.node_routes.version > 0) {
     write(*to.mutable_node_routes(), peer_batch.node_routes);
   }

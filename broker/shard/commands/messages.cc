@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/telemetry/rare_branch.h"
 #include "broker/records/message_record.h"
 #include "broker/records/rows/row_codec.h"
 #include "broker/shard/delivery/full_queue.h"
@@ -23,6 +24,18 @@ bool is_denied(const std::vector<records::Denial>& denials, std::string_view top
          std::ranges::binary_search(found->sessions, session);
 }
 
+// Returns how many queues of the shard would have got an expired message. Its record no longer
+// names its shared groups, so without a subscriber it counts as one.
+std::uint32_t copies_of(const MessageRecord& message, Sessions& sessions) {
+  if (message.target) {
+    return 1;
+  }
+  const auto subscribers = std::ranges::count_if(
+      sessions.match(message.tenant, message.topic, message.publisher),
+      [](const Receiver& one) { return one.bits.granted_qos() != mqtt::Qos::kAtMostOnce; });
+  return std::max(static_cast<std::uint32_t>(subscribers), 1U);
+}
+
 }  // namespace
 
 // --- publishes -----------------------------------------------------------------------------------
@@ -31,6 +44,7 @@ void Shard::operator()(const records::PublishBatch& batch) {
   const auto last = lanes_.last(batch.lane);
   const LaneSequence expected = records::after(last.value_or(LaneSequence(0)));
   if (!last || (batch.first > expected && !planted(Mutant::kTakesLaneGaps))) {
+    rare_branch<"a lane batch comes too early">();
     tell(LaneRefused{batch.lane, expected, !last});
     return;
   }
@@ -56,6 +70,7 @@ void Shard::operator()(const records::PublishBatch& batch) {
       }
       // P-11: a process names a member only in a message that it sends straight.
       if (is_of_a_process && message->target) {
+        rare_branch<"a message goes straight to a member">();
         give_to_member(record, *message, true);
       } else {
         apply_publish(record, *message,
@@ -73,6 +88,7 @@ void Shard::operator()(const records::PublishSlice& slice) {
   const records::PublishBatch& batch = slice.batch;
   const auto last = lanes_.last(batch.lane);
   if (!last || batch.first != records::after(*last)) {
+    rare_branch<"a slice is repeated or too early">();
     if (slice.last) {
       (*this)(batch);  // This answers the repeat or the gap, and publishes nothing.
     }
@@ -122,7 +138,7 @@ void Shard::apply_publish(ByteView record, const MessageRecord& message,
   if (message.qos == mqtt::Qos::kAtMostOnce) {
     // The message only uses up a sequence. It expired in transit, or has no topic because it was
     // given up before its acknowledgement.
-    effects_->dropped.expired += message.topic.text().empty() ? 0 : 1;
+    effects_->dropped.expired += message.topic.text().empty() ? 0 : copies_of(message, sessions_);
     if (message.target && !planted(Mutant::kExpiredKeepsRoom)) {
       const DurableSession* session = free_member(message);
       if (session != nullptr && session->connected()) {
@@ -174,6 +190,7 @@ void Shard::give_to_subscribers(const MessageRecord& message, Published& publish
   });
   for (Receiver& receiver : receivers) {
     if (receiver.session->number <= published.served && !planted(Mutant::kSlicesStartAnew)) {
+      rare_branch<"a resent broadcast skips a session">();
       continue;
     }
     const mqtt::Qos qos = mqtt::lower(message.qos, receiver.bits.granted_qos());
@@ -387,6 +404,7 @@ void Shard::operator()(const records::Acks& acks) {
     DurableSession* session = acks.count_until_fenced ? sessions_.find(by.session) : nullptr;
     if (session != nullptr && !session->row.ended &&
         std::ranges::count(session->row.formers, by.epoch, &records::Former::epoch) > 0) {
+      rare_branch<"an acknowledgement comes after a takeover">();
       std::ranges::for_each(all,
                             [&](records::Ack ack) { delivery_.acknowledge_late(*session, ack); });
     }
@@ -400,6 +418,7 @@ void Shard::operator()(const records::Acks& acks) {
 void Shard::operator()(const records::WillFire& fire) {
   const records::DueWillRow* will = wills_.to_publish(fire.will, counters_.time);
   if (will == nullptr) {
+    rare_branch<"a will is fired twice or after its end">();
     return;  // The will was published before, or cancelled while this command was in transit.
   }
   if (records::is_dead_letter(*will) && fire.destinations == records::Destinations()) {

@@ -138,4 +138,14 @@ bool Outboxes::wait_for_shards() const {
   });
 }
 
+std::map<records::Destination, records::LaneSequence> Outboxes::lasts() const {
+  std::map<records::Destination, records::LaneSequence> all;
+  for (const auto& [destination, box] : boxes_) {
+    if (!box.rows.empty()) {
+      all.emplace(destination, records::after(box.first, box.rows.size() - 1));
+    }
+  }
+  return all;
+}
+
 }  // namespace godwit::shard

@@ -68,6 +68,8 @@ class Outboxes {
   // Says whether the outbox holds a message with a sequence up to `until`.
   [[nodiscard]] bool waits(const records::Destination& destination,
                            records::LaneSequence until) const;
+  // Returns the sequence of the newest message of each outbox that has any.
+  [[nodiscard]] std::map<records::Destination, records::LaneSequence> lasts() const;
   // Says whether a copy of the message of this origin waits (P-24).
   [[nodiscard]] bool has_copy_of(const records::Origin& origin) const {
     return origins_.contains(origin);

@@ -74,7 +74,13 @@ void Sessions::flush_session(DurableSession& session, storage::Batch& to) {
   for (const auto& [hash, sequence] : session.reads.live_topics()) {
     session.row.live_topics.push_back({hash, sequence});
   }
-  writer_.put(Table::kSession, keys_.session(session.number), records::encode(session.row));
+  if (planted(Mutant::kGrantNotWritten)) {
+    records::SessionRow without_grant = session.row;
+    without_grant.login = {};
+    writer_.put(Table::kSession, keys_.session(session.number), records::encode(without_grant));
+  } else {
+    writer_.put(Table::kSession, keys_.session(session.number), records::encode(session.row));
+  }
   session.stored = true;
 }
 

@@ -7,6 +7,7 @@
 
 #include "broker/records/rows/row_codec.h"
 #include "broker/shard/shard.h"
+#include "broker/shard_server/common/mutant.h"
 #include "broker/shard_server/common/settings.h"
 #include "broker/shard_server/members/stored_member.h"
 #include "broker/shard_server/payloads/payloads.h"
@@ -24,7 +25,7 @@ Result<void> BackupSource::read_shard(const storage::Reader& rows, raft::LogInde
                             .is_clustered = header_.is_clustered,
                             .shard_count = header_.shard_count});
   Result<void> done = replay.load();
-  done = done ? replay.apply_log(rows, last) : done;
+  done = done && !planted(Mutant::kBackupWithoutLog) ? replay.apply_log(rows, last) : done;
   if (!done) {
     return refuse(done.error().text);
   }
@@ -61,7 +62,7 @@ bool BackupSource::lies_between(std::span<const raft::LogPosition> before,
   for (std::size_t shard = 0; shard < before.size(); ++shard) {
     const raft::LogPosition last = shards_.at(shard).replayed.state.applied.last;
     if (last.index < before[shard].index || last.term != after[shard].term) {
-      return false;
+      return planted(Mutant::kBackupWithoutLog);
     }
   }
   return true;

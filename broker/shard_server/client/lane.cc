@@ -3,12 +3,33 @@
 #include <algorithm>
 #include <utility>
 
+#include <set>
+#include "base/telemetry/rare_branch.h"
 #include "broker/records/message_record.h"
 #include "broker/shard_server/common/mutant.h"
 
 namespace godwit::shard_server {
 
 using records::LaneSequence;
+
+namespace {
+
+// An early PUBACK waits behind those of its connection. After a refusal it never goes out, and its
+// message must not stay to arrive before the resend of the refused one (P-22).
+void follow_refusals(Publish& publish, std::set<records::ConnectionNumber>& refused,
+                     Answers& answers) {
+  if (!publish.connection) {
+    return;
+  }
+  if (!publish.is_acknowledged) {
+    refused.insert(*publish.connection);
+  } else if (refused.contains(*publish.connection)) {
+    publish.is_acknowledged = false;
+    answers.tell(publish.from, Refused{std::exchange(publish.token, {}), Refusal::kBusy});
+  }
+}
+
+}  // namespace
 
 void Lane::add(Publish publish, Instant now) {
   bytes_ += publish.record.size();
@@ -69,6 +90,12 @@ void Lane::take_attach_reply(LaneSequence last, Answers& answers) {
 }
 
 void Lane::give_up(Publish& publish, Answers& answers) {
+  if (publish.is_acknowledged && !planted(Mutant::kGivesUpAcknowledged)) {
+    rare_branch<"a lane keeps an acknowledged publish">();
+    answers.tell(publish.from, Done{std::exchange(publish.token, {})});
+    return;
+  }
+  rare_branch<"a lane gives a publish up">();
   answers.tell(publish.from, Refused{std::exchange(publish.token, {}), Refusal::kUnavailable});
   const SharedText nothing = records::shared_record({.qos = mqtt::Qos::kAtMostOnce});
   bytes_ -= publish.record.size() - nothing.size();
@@ -76,17 +103,21 @@ void Lane::give_up(Publish& publish, Answers& answers) {
 }
 
 void Lane::give_up(const IsGivenUp& is_given_up, Answers& answers) {
+  std::set<records::ConnectionNumber> refused;
   for (Waiting& one : waiting_) {
     BigEndianReader reader(as_bytes(one.publish.record));
     if (is_given_up(one.publish.from, records::take_record(reader).value())) {
+      follow_refusals(one.publish, refused, answers);
       give_up(one.publish, answers);
     }
   }
 }
 
 void Lane::give_up_awaited(Answers& answers) {
+  std::set<records::ConnectionNumber> refused;
   for (Waiting& one : waiting_) {
     if (one.publish.token != Token()) {
+      follow_refusals(one.publish, refused, answers);
       give_up(one.publish, answers);
     }
   }

@@ -37,6 +37,7 @@ class Lane {
   void take_attach_reply(records::LaneSequence last, Answers& answers);
   // Refuses the waiting messages that `is_given_up` selects by front and record. Empty records
   // replace them, because a lane has no gaps. Messages that the shard has already taken stay there.
+  // An acknowledged message stays in the lane, and only its front stops waiting.
   using IsGivenUp = std::function<bool(ThreadIndex from, const records::MessageRecord&)>;
   void give_up(const IsGivenUp& is_given_up, Answers& answers);
   // Does so with all messages for whose answer a front waits.

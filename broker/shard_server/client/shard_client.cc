@@ -5,6 +5,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/telemetry/rare_branch.h"
 #include "broker/records/commands/command_codec.h"
 #include "broker/shard_server/common/command_size.h"
 #include "broker/shard_server/common/mutant.h"
@@ -51,6 +52,9 @@ void ShardClient::ask(Request request, Answers& answers) {
     if (auto* open = std::get_if<records::Open>(&request.command)) {
       open->number = place_of(number);
       opens_[open->connection] = number;
+    } else if (std::holds_alternative<records::Qos2Receive>(request.command) ||
+               std::holds_alternative<records::WillFire>(request.command)) {
+      last_with_message_ = number;
     }
     asked_.emplace_hint(asked_.end(), number, Asked{bytes, std::move(request)});
   }
@@ -79,13 +83,26 @@ bool ShardClient::join(const records::Command& command) {
 }
 
 void ShardClient::append_to_lane(Publish publish, Instant now, Answers& answers) {
+  if (is_down_ && publish.is_acknowledged && !lane_.is_lost()) {
+    answers.tell(publish.from, Done{std::exchange(publish.token, {})});
+  }
+  // The fronts bound what they have acknowledged (front/shards/pending_acks.h).
+  const bool has_room = publish.is_acknowledged || lane_.bytes() == 0 ||
+                        lane_.bytes() + publish.record.size() <= limits_.waiting_bytes_max;
+  const auto refuse = [&](Refusal reason) {
+    if (!publish.is_acknowledged) {
+      refused_connections_.add(publish, now);
+    }
+    answers.tell(publish.from, Refused{publish.token, reason});
+  };
   if (!has_begun_ || lane_.is_lost() || (is_down_ && publish.token != Token())) {
-    answers.tell(publish.from, Refused{publish.token, Refusal::kUnavailable});
+    refuse(Refusal::kUnavailable);
   } else if (publish.record.size() > limits_.record_bytes_max) {
-    answers.tell(publish.from, Refused{publish.token, Refusal::kTooLarge});
-  } else if (lane_.bytes() + publish.record.size() > limits_.waiting_bytes_max &&
-             lane_.bytes() > 0) {
-    answers.tell(publish.from, Refused{publish.token, Refusal::kBusy});
+    refuse(Refusal::kTooLarge);
+  } else if (!has_room || (refused_connections_.includes(publish, now) &&
+                           !planted(Mutant::kTakesBehindRefused))) {
+    rare_branch<"a lane is full">();
+    refuse(Refusal::kBusy);
   } else {
     lane_.add(std::move(publish), now);
   }
@@ -185,6 +202,7 @@ void ShardClient::take_attach_reply(const records::AttachReply& attach_reply, An
 void ShardClient::set_attachment(records::Attachment attachment, Answers& answers) {
   if (attachment_ != records::Attachment() && attachment_ != attachment &&
       !planted(Mutant::kKeepsOldAttachment)) {
+    rare_branch<"a lease names another attachment">();
     attach_again(answers);
   }
 }
@@ -211,6 +229,7 @@ void ShardClient::answered(const Answer& answer, Answers& answers) {
 
 // The next leader does not know of the refusal, and might accept the client's later publishes.
 void ShardClient::refuse_publisher(AllAsked::iterator refused, Answers& answers) {
+  rare_branch<"a leader refuses a publish at QoS 2">();
   refused_publishers_.refused(refused->second.request.command);
   for (auto one = asked_.begin(); one != asked_.end();) {
     const records::Command& command = one->second.request.command;
@@ -338,6 +357,7 @@ void ShardClient::write_requests(std::vector<Request>& requests, Instant now, bo
     Asked& asked = next->second;
     const records::Command& command = asked.request.command;
     if (is_too_late(asked, now) || late.includes(command)) {
+      rare_branch<"a request expires before it is sent">();
       late.refused(command);
       refused_publishers_.refused(command);
       next = end(next, Refusal::kUnavailable, answers);
@@ -352,6 +372,7 @@ void ShardClient::write_requests(std::vector<Request>& requests, Instant now, bo
     if (auto* open = std::get_if<records::Open>(&request.command)) {
       open->attachment = attachment_;
       if (asked.is_gone) {
+        rare_branch<"an Open is sent for a client that has gone">();
         open->registered = kGone;
       }
     }

@@ -17,6 +17,7 @@
 
 #include "broker/records/peers/peer_batch.h"
 #include "broker/shard_server/client/lane.h"
+#include "broker/shard_server/client/refused_connections.h"
 #include "broker/shard_server/common/refused_publishers.h"
 #include "broker/shard_server/common/settings.h"
 
@@ -64,6 +65,9 @@ class ShardClient {
   void hear(const records::SessionEvent& event);
   // Notes the disconnect of a client that is registered or has a pending Open.
   void leave(records::ConnectionNumber connection);
+  // Returns the number of the last request that publishes a message. Those are answered in order.
+  [[nodiscard]] Token last_with_message() const { return last_with_message_; }
+  [[nodiscard]] bool awaits(Token number) const { return asked_.contains(number); }
   // Returns the clients of this process that only the leader knows (P-12).
   [[nodiscard]] std::vector<records::Open> registered() const;
   // Returns the registered clients that have left since the leader learned of them.
@@ -133,6 +137,8 @@ class ShardClient {
   std::size_t bytes_ = 0;
   std::size_t batches_out_ = 0;  // Number of unanswered batches of the lane.
   std::uint64_t numbers_ = 0;
+  Token last_with_message_;
+  RefusedConnections refused_connections_;
 };
 
 // Returns the shard that a shard client's token belongs to.

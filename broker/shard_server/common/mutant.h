@@ -50,7 +50,7 @@ enum class Mutant : std::uint32_t {
   kOverlooksRegistered = 393,  // A takeover leaves a registered client connected.
   kAdmitsTooEarly = 394,       // A new leader does not wait to learn the registered clients.
   kResumesLostSessions = 396,  // Suspended clients go on although their attachment has ended.
-  // tests/sim/member finds these bugs.
+  // tests/sim/cluster finds these bugs.
   kPlansOnOldState = 512,     // The meta leader proposes while an earlier entry is not applied.
   kReadyBeforeVoting = 513,   // A new replica counts as whole before it votes.
   kTrustsLostWrites = 514,    // Replicas take part although their store has lost synced writes.
@@ -58,11 +58,11 @@ enum class Mutant : std::uint32_t {
   kFrontsForget = 516,        // The fronts lose a shard's routes while its replica is renewed.
   kConvertsWithoutLog = 531,  // A store changes its mode without its unsaved entries.
   kDemotedLeaderStays = 532,  // A leader that is to lose its vote does not hand over.
-  // These bugs need a spread cluster, and tests/sim/spread finds them.
+  // These bugs need a spread cluster, and tests/sim/cluster finds them.
   kKeepsDroppedMarker = 551,    // A start takes the marker of a dropped replica for a loss.
   kProgressIgnoresDrops = 552,  // A store that has dropped a replica looks like an old copy.
   kMovesMakeUnready = 553,      // A node is not ready while a replica moves to it.
-  // These bugs break P-23, and tests/sim/server finds them.
+  // These bugs break P-23, and tests/sim/cluster finds them.
   kAppendsWithoutPayload = 601,   // A follower acknowledges an entry whose payload it lacks.
   kSnapshotWithoutPayload = 602,  // A snapshot is installed without its payloads.
   kPayloadFreedUnsaved = 603,     // A payload is removed while the state on disk refers to it.
@@ -100,6 +100,12 @@ enum class Mutant : std::uint32_t {
   // The scenarios of dead letters find these bugs.
   kLettersNeverWait = 662,    // A letter is published before its topics are reserved.
   kLettersWaitForGood = 663,  // A letter that has waited is not published afterwards.
+
+  // tests/sim/cluster finds this bug, unless the cluster is spread.
+  kBackupWithoutLog = 701,     // A backup has the saved states, but not the entries after them.
+  kGivesUpAcknowledged = 704,  // The end of a lease drops publishes that have an early PUBACK.
+  kTakesBehindRefused = 706,   // A full lane refuses a publish, and takes the next one.
+  kOnlyLeaderCounts = 707,     // What a former leader's last entries drop is not counted.
 };
 
 }  // namespace godwit::shard_server

@@ -187,7 +187,10 @@ bool Leadership::is_due(Instant now) const {
 void Leadership::complete(records::Entry& entry) {
   for (records::Command& command : entry.commands) {
     auto* opens = std::get_if<records::Open>(&command);
-    if (opens != nullptr && opens->registered != records::Epoch()) {
+    // The Open of a client that has gone has such an epoch too. Without its choices, the session of
+    // a connector would count as a client's, and shut the connector out.
+    if (opens != nullptr && opens->registered != records::Epoch() &&
+        !shard::is_of_connector(*opens)) {
       opens->choices = {};  // A client with choices is registered only below their feature level.
     }
     if (opens != nullptr && opens->attachment == records::Attachment()) {

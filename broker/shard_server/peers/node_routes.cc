@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "base/encoding/big_endian.h"
 #include "base/encoding/siphash.h"
+#include "base/telemetry/rare_branch.h"
 #include "broker/mqtt/text/topic.h"
 #include "broker/shard_server/common/mutant.h"
 
@@ -219,6 +220,7 @@ void NodeRoutes::end_missing_groups(NodeId node, const records::NodeRoutes::Slic
   while (next != its.groups.end() && (slice.is_last || (its.last && next->first <= *its.last))) {
     const Route& route = (next++)->first;
     if (!wanted.contains(route)) {
+      rare_branch<"a resend of routes ends a shared group">();
       const auto& [tenant, filter, takes_all] = route;
       hear(node, NodeRoute{tenant, filter, takes_all, false}, answers);
     }

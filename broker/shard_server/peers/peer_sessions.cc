@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/telemetry/rare_branch.h"
 #include "broker/shard_server/common/mutant.h"
 #include "broker/shard_server/peers/batch_pieces.h"
 
@@ -117,6 +118,7 @@ bool PeerSessions::hear(const records::Relayed& message) {
   }
   Partner& partner = found->second;
   if (message.peer_epoch == partner.theirs + 1) {
+    rare_branch<"a relayed message ends a peer session">();
     partner.is_over = true;
     return true;
   }
@@ -143,6 +145,10 @@ PeerSessions::Heard PeerSessions::hear(NodeId from, const PeerBatch& peer_batch,
     partner.is_over = false;
   }
   if (peer_batch.from != partner.process || peer_batch.peer_epoch != partner.theirs) {
+    // After a gap in each direction, both nodes ignore the answer that tells them of it.
+    if (peer_batch.from == partner.process && partner.theirs == 0 && peer_batch.hears == 0) {
+      partner.begin_anew();
+    }
     return {};
   }
   if (partner.is_over) {
@@ -152,6 +158,7 @@ PeerSessions::Heard PeerSessions::hear(NodeId from, const PeerBatch& peer_batch,
   const bool is_first_again = peer_batch.number == 1 && partner.read == 1;
   if (!is_first_again && peer_batch.number != partner.read + 1) {
     if (peer_batch.number > partner.read && !planted(Mutant::kReadsBehindGap)) {
+      rare_branch<"a peer batch is missing">();
       partner.theirs = 0;  // The answer tells the peer that its batches are ignored.
       partner.owes_answer = true;
     }

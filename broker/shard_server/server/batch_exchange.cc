@@ -137,6 +137,7 @@ void BatchExchange::read_as_node(NodeId from, PeerBatch& peer_batch) {
     needs_.peers.routes().hear(from, peer_batch.node_routes, needs_.router.to_fronts());
   }
   needs_.peers.routes().known(from, peer_batch.knows_version);
+  needs_.drains.hear(from, peer_batch);
   needs_.peers.hear(peer_batch.statuses, needs_.shards.now());
   for (records::Relayed& relayed : peer_batch.relayed) {
     if (auto message = needs_.peers.hear(from, std::move(relayed))) {

@@ -7,6 +7,7 @@
 
 #include "broker/shard_server/server/leading/proposer.h"
 #include "broker/shard_server/server/lease_exchange.h"
+#include "broker/shard_server/server/routes/drains.h"
 #include "broker/shard_server/server/routes/group_exchange.h"
 #include "broker/shard_server/server/routes/outline_exchange.h"
 #include "broker/shard_server/server/routes/retained_barriers.h"
@@ -28,6 +29,7 @@ class BatchExchange {
     OutlineExchange& outlines;
     WitnessExchange& witnesses;
     GroupExchange& groups;
+    Drains& drains;
   };
   explicit BatchExchange(const Needs& needs) : needs_(needs) {}
 

@@ -57,6 +57,7 @@ struct LocalShard {
   const std::unique_ptr<ShardReplica> replica;
   KnownShard& known;
   ShardClient& client;
+  raft::Term led_term;  // The last term in which this process has led the shard.
   OutlineHistory history;
   std::optional<Leadership> leadership;
   std::optional<KeptCopy>
@@ -129,6 +130,11 @@ class LocalShards {
   [[nodiscard]] ShardReplica& replica(ShardId shard) { return *at(shard).replica; }
   // Returns null if the shard is not led here.
   [[nodiscard]] Leadership* leadership(ShardId shard);
+  // Returns null unless this node leads the shard. The shard does not become busy.
+  [[nodiscard]] const LocalShard* led(ShardId shard) const {
+    return holds(shard) && by_shard_[shard.value()]->leadership ? by_shard_[shard.value()]
+                                                                : nullptr;
+  }
   [[nodiscard]] const raft::Raft& core(ShardId shard) const {
     CHECK(holds(shard));
     return *driver_.find(group_of(shard));

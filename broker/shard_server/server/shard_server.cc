@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/telemetry/rare_branch.h"
 #include "broker/shard_server/common/mutant.h"
 #include "broker/shard_server/payloads/whole_records.h"
 #include "broker/shard_server/replica/front_feed.h"
@@ -17,6 +18,7 @@ void take_held_input(ShardStorage& storage, replica::Driver& driver, BatchExchan
     if (const auto* taken = std::get_if<ChunkTaken>(&input)) {
       storage.release(*taken, is_whole);
     } else if (!is_whole) {
+      rare_branch<"input is dropped for lack of its payload">();
       continue;  // The sender notices the loss.
     } else if (auto* message = std::get_if<raft::Message>(&input)) {
       driver.receive(from, {{std::move(*message)}});
@@ -24,6 +26,29 @@ void take_held_input(ShardStorage& storage, replica::Driver& driver, BatchExchan
       batches.receive(from, std::get<records::PeerBatch>(std::move(input)));
     }
   }
+}
+
+// A Qos2Receive without a message asks whether a packet id is in use. Below level 3 a replica may
+// not understand that, but each node has its own. So the question becomes a command that has the
+// same answer. Returns false if the replica does not know this connection yet.
+bool fit_question_to_level(Request& request, LocalShards& shards) {
+  auto* question = std::get_if<records::Qos2Receive>(&request.command);
+  if (question == nullptr || !question->message.empty() ||
+      shards.identity().may_store(membership::Feature::kQueueChoices)) {
+    return true;
+  }
+  LocalShard* local = shards.find(request.shard);
+  const shard::DurableSession* session =
+      local == nullptr ? nullptr : local->replica->shard().sessions().find(question->by);
+  if (session == nullptr) {
+    return false;
+  }
+  if (session->received_qos2.contains(question->packet_id)) {
+    question->message = records::shared_record({.qos = mqtt::Qos::kAtMostOnce}).view();
+  } else {
+    request.command = records::Qos2Release{question->by, question->packet_id};
+  }
+  return true;
 }
 
 }  // namespace
@@ -50,8 +75,9 @@ ShardServer::ShardServer(const ServerPorts& ports, const ServerIdentity& identit
                  storage_.sources(), probe_}),
       witnesses_({shards_, peers_.sessions(), leases_.held(), members_}),
       groups_({shards_, peers_.sessions(), storage_, router_, leases_}, ports.metrics),
+      drains_(shards_, peers_.sessions(), router_),
       batches_({shards_, peers_, router_, lanes_, performer_, proposer_, leases_, barriers_,
-                outlines_, witnesses_, groups_}),
+                outlines_, witnesses_, groups_, drains_}),
       applier_({shards_, storage_.sources(), leases_, outlines_, router_, performer_, probe_}),
       workers_({shards_, peers_.sessions(), storage_, lanes_, members_, events_, applier_},
                ports.metrics) {}
@@ -90,7 +116,9 @@ void ShardServer::take(records::ShardMail& mail) {
     request(std::move(one));
   }
   for (const records::RoutesTold& routes : mail.routes_heard) {
-    if (const auto* node = std::get_if<NodeId>(&routes.of)) {
+    if (routes.of == records::Destination(NodeId())) {
+      drains_.heard(routes);
+    } else if (const auto* node = std::get_if<NodeId>(&routes.of)) {
       peers_.routes().heard(*node, routes);
     } else {
       leases_.heard(std::get<ShardId>(routes.of), routes);
@@ -103,7 +131,11 @@ void ShardServer::take(records::ShardMail& mail) {
     peers_.routes().set_full(full, shards_.identity().node, router_.to_fronts());
   }
   for (const records::NodeBarrier& barrier : mail.node_barriers) {
-    peers_.routes().wait(barrier);
+    if (barrier.drains) {
+      drains_.wait(barrier);
+    } else {
+      peers_.routes().wait(barrier);
+    }
   }
   for (const records::RetainedBarrier& barrier : mail.retained_barriers) {
     barriers_.wait(barrier);
@@ -122,6 +154,10 @@ void ShardServer::request(Request request) {
   const ShardId shard = request.shard;
   if (auto* open = std::get_if<records::Open>(&request.command)) {
     open->namesake_until = shards_.namesakes().until(open->user_name, shard);
+  }
+  if (!fit_question_to_level(request, shards_)) {
+    router_.to_fronts().tell(request.from, Refused{request.token, Refusal::kUnavailable});
+    return;
   }
   storage_.payloads().intake().shorten(request.command);
   if (peers_.exist()) {
@@ -240,6 +276,9 @@ void ShardServer::end_turn() {
   if (barriers_.has_readers()) {
     barriers_.answer_readers();
   }
+  if (drains_.has_work()) {
+    drains_.advance(shards_.now());
+  }
   if (peers_.exist()) {
     const Instant now = shards_.now();
     witnesses_.look(now);
@@ -302,7 +341,7 @@ Instant ShardServer::next_deadline() const {
   return std::min({leases_.next_deadline(), shards_.driver().next_deadline(),
                    proposer_.next_deadline(), peers_.sessions().next_deadline(),
                    barriers_.next_deadline(), members_.next_deadline(), storage_.next_deadline(),
-                   groups_.next_deadline()});
+                   groups_.next_deadline(), drains_.next_deadline()});
 }
 
 // --- start and stop ------------------------------------------------------------------------------

@@ -145,6 +145,7 @@ class ShardServer {
   OutlineExchange outlines_;
   WitnessExchange witnesses_;
   GroupExchange groups_;
+  Drains drains_;
   BatchExchange batches_;
   Applier applier_;
   Workers workers_;

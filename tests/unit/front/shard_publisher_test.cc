@@ -22,7 +22,7 @@ TEST(ShardPublisher, holds_back_who_publishes_more_than_can_be_kept) {
     ++number;
     const std::string topic = "t/" + std::to_string(number);
     publish.topic = mqtt::TopicName::from_checked(topic);
-    publisher.send(publish, {.retained = &publish}, 0);
+    publisher.send(publish, {.retained = &publish}, {});
     publisher.hold_back_if_much(connection, publish);
   }
   EXPECT_EQ(number, 32U);

@@ -58,6 +58,7 @@ Steering::Effect Steering::unsubscribe(SessionSlot& slot, mqtt::TopicFilter filt
   if (!slot.is_durable()) {
     return Effect::kDone;
   }
+  needs_.link.send_deferred(*slot.in_shard);
   // If the shard refuses, the client is disconnected, because the front now differs from it.
   needs_.link.request(slot.in_shard->shard,
                       records::Unsubscribe{slot.in_shard->by, {std::string(filter.text())}},

@@ -21,8 +21,12 @@ Result<void, shard::ApplyError> Applier::apply(LocalShard& local, const raft::En
     needs_.leases.applied(local, needs_.router, now);
     needs_.outlines.applied(local, now);
   }
-  if (local.leadership) {
+  // A successor may have applied a former leader's last entries as a follower, without counting.
+  if (local.leadership ||
+      (entry.position().term == local.led_term && !planted(Mutant::kOnlyLeaderCounts))) {
     needs_.probe.applied(local.replica->effects());
+  }
+  if (local.leadership) {
     local.leadership->entry_times().applied(entry.position().index, now, needs_.probe);
     needs_.performer.perform(local, local.replica->effects());
     needs_.router.send(done);

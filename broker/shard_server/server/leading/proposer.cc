@@ -61,6 +61,7 @@ void Proposer::lead(LocalShard& local) {
   const raft::LogIndex last = shards_.core(local.id).log().last().index;
   const Instant now = shards_.now();
   local.replica->lead(last, now);
+  local.led_term = shards_.core(local.id).term();
   local.leadership.emplace(Leadership::Needs{shards_.identity(), shards_.limits(), rules_,
                                              *local.replica, local.client.lane()},
                            last, now);

@@ -91,7 +91,7 @@ records::LaneSequence GroupExchange::send(Publish publish, const records::GroupH
 }
 
 void GroupExchange::append(Publish publish) {
-  if (needs_.leases.is_outlived(publish)) {
+  if (!publish.is_acknowledged && needs_.leases.is_outlived(publish)) {
     needs_.router.to_fronts().tell(publish.from, Refused{publish.token, Refusal::kUnavailable});
     return;
   }

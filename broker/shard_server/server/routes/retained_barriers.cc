@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "base/telemetry/rare_branch.h"
 #include "broker/records/message_record.h"
 #include "broker/shard_server/common/mutant.h"
 
@@ -60,6 +61,7 @@ void RetainedBarriers::answer_readers() {
     if (behind.promised.empty() || planted(Mutant::kReadsBeforeOutboxes)) {
       reads_.wait(behind.reader);
     } else {
+      rare_branch<"a read waits for outboxes">();
       behind_outboxes_.push_back(std::move(behind));
     }
   }
@@ -161,6 +163,7 @@ void RetainedBarriers::read_ready(ShardId shard, raft::ReadToken token) {
   if (held.promised.empty()) {
     reply(node, shard, asked.number);
   } else {
+    rare_branch<"a leader holds the read of an outline">();
     held_queries_[{node, shard}] = std::move(held);
   }
 }
