@@ -16,11 +16,7 @@ class Nodes final : public Broker {
   // A packet takes effect in all shards within this time. A retained read may take as long again.
   static constexpr Duration kLateness = std::chrono::milliseconds(200);
 
-  Nodes(const testkit::WorldOptions& options, bool raises_level) : cluster_(options) {
-    if (raises_level) {
-      cluster_.raise_level();
-    }
-  }
+  Nodes(const testkit::WorldOptions& options, std::uint32_t level) : cluster_(options, {}, level) {}
 
   std::size_t open(mqtt::ProtocolVersion version, std::uint16_t topic_alias_maximum) override;
   void push(std::size_t connection, ByteView bytes) override {

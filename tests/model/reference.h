@@ -36,7 +36,7 @@ struct ReferenceLimits {
   std::optional<std::size_t> retained_bytes_max;
   // With several nodes, a deadline or a packet may be late by this time.
   Duration lateness{};
-  bool has_highest_level = false;  // The nodes raise their feature level before the trace.
+  bool has_highest_level = false;  // Otherwise the nodes have the first feature level.
 
   [[nodiscard]] bool has_nodes() const { return under == Under::kThreeNodes; }
 };

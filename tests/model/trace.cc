@@ -27,7 +27,7 @@ ReferenceLimits draw_limits(std::minstd_rand& random, Under under, std::uint64_t
       .send_window_max = static_cast<std::uint16_t>(random() % 2 == 0 ? 100 : 1 + random() % 3)};
   if (under == Under::kThreeNodes) {
     limits.lateness = Nodes::kLateness;
-    limits.has_highest_level = seed % 3 == 0;
+    limits.has_highest_level = seed % 5 != 0;
   }
   if (random() % 3 == 0) {
     limits.queue_messages_max = 1 + random() % 4;
@@ -49,7 +49,8 @@ std::unique_ptr<Broker> make_broker(const ReferenceLimits& limits) {
   of_retained.bytes_max = limits.retained_bytes_max.value_or(of_retained.bytes_max);
   const testkit::WorldOptions options{.limits = of_sessions, .retained = of_retained};
   if (limits.under == Under::kThreeNodes) {
-    return std::make_unique<Nodes>(options, limits.has_highest_level);
+    return std::make_unique<Nodes>(
+        options, limits.has_highest_level ? membership::kNewestLevel : membership::kFirstLevel);
   }
   return std::make_unique<StoreNode>(options);
 }

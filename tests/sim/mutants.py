@@ -2,13 +2,13 @@
 """Switches on each planted bug of the rooms' mutant.h and checks that a scenario or seed finds it.
 
   mutants.py [--build DIR] [--seeds N] [--cpu-seconds N] [--jobs N] [name or number ...]
+  mutants.py --renew NUMBER    searches the bug anew, and keeps the shrunk script that finds it
   mutants.py --clean DIR       checks that no program or library of a build has a planted bug
 
-A bug is found when a scenario (build/mutants/bin/raft_scenarios) or a simulator (godwit_sim,
-godwit_session_sim, godwit_server_sim, godwit_member_sim, godwit_scale_sim, godwit_spread_sim, godwit_node_sim,
-godwit_cluster_sim, godwit_storm_sim, model_check_nodes, model_check_store, N seeds each) fails with it, also by a
-CHECK. Fails if one survives. Only the number of seeds limits a search, so the speed of the machine
-does not change the result. A search that is killed, as after --cpu-seconds, fails as UNDECIDED.
+A bug is found when a scenario, a kept script (tests/data/cluster/planted) or one of N seeds of a
+simulator fails with it, also by a CHECK. Fails if one survives, or if its script has gone STALE.
+Only the number of seeds limits a search, so the speed of the machine does not change the result.
+A search that is killed, as after --cpu-seconds, fails as UNDECIDED.
 """
 
 import argparse
@@ -19,6 +19,7 @@ import re
 import signal
 import subprocess
 import sys
+import tempfile
 from dataclasses import dataclass
 
 TOP = pathlib.Path(__file__).resolve().parent.parent.parent
@@ -30,14 +31,18 @@ STORM_SEEDS = 500  # A storm takes far longer than a seed of the other simulator
 CPU_SECONDS = 3600
 NOT_STARTED = (126, 127)  # prlimit ends with these if it cannot run the program.
 OF_THE_BROKER = 300  # Bugs from this number on do not concern consensus.
-# These bugs need replicas that are compared, with state snapshots and large payloads: godwit_server_sim.
-OF_SNAPSHOTS = {211, 344, 346, 359, 360, 361, *range(600, 610)}
-# These bugs need several brokers.
-OF_THE_CLUSTER = {*range(332, 337), 340, 341, *range(362, 400), *range(412, 430), 540, 620, 621}
+SCRIPTS = TOP / "tests" / "data" / "cluster" / "planted"
+# godwit_cluster_sim searches a bug with the first theme that has it, and otherwise with "alone".
+THEMES = {
+    "founding": {501, 502, 503, 508},
+    "disks": {*range(504, 520)},
+    "scaling": {*range(520, 531), *range(532, 540)},
+    "many": {540},
+    "moves": {*range(541, 560)},
+    "three": {211, *range(332, 337), 340, 341, 344, 346, *range(359, 400), *range(412, 430), *range(600, 610),
+              620, 621, 704, 706, 707},
+}
 OF_THE_MODEL = {*range(382, 385), *range(417, 421)}  # These bugs show without any fault.
-OF_MEMBERSHIP = range(500, 520)  # These bugs need disks that vanish.
-OF_SCALING = range(520, 540)  # These bugs need nodes that come and go.
-OF_SPREADING = range(541, 560)  # These bugs need replicas that move.
 # These bugs need a script of a cluster, most of them with edge nodes, witnesses or workers.
 OF_CLUSTER_SCENARIOS = {369, 393, *range(610, 620), *range(650, 670)}
 OF_STORMS = {395, 427}  # These bugs need a load that makes a node slow.
@@ -48,8 +53,7 @@ OF_THE_STORE = {422, 423}  # These bugs show without any fault, in a single node
 RARE = {336, 341, 342, 343, 363, 367, 370, 375, 377, 378, 379, 380, 381, 386, 387, 388, 389, 390, 391, 392, 394, 413, 414, 421}
 # A search for these bugs begins at a seed that is known to find them, which saves minutes. If a
 # change of the broker makes that seed miss, the search goes on from there.
-FIRST_SEEDS = {208: 1978, 340: 732, 396: 829, 411: 1406, 416: 591, 418: 1135,
-               420: 2803, 502: 738, 503: 2890, 512: 3915}
+FIRST_SEEDS = {208: 1978, 418: 1135, 420: 2803}
 OF_THE_COMMIT_CYCLE = {210}  # Scenarios and godwit_sim have their own disk.
 OF_THE_GROUPS = range(330, 340)  # These bugs concern shared groups, whose homes are fronts.
 OF_GROUP_SCENARIOS = range(640, 646)  # These bugs need a script with a busy shared group.
@@ -107,6 +111,29 @@ def find_by_seed(program, mutant, options, seeds=SEEDS):
     return first_match(r"((?:FAILED|aborted): seed .*)$", said, otherwise).replace("FAILED: ", "")
 
 
+def find_in_cluster(theme: str, mutant: Mutant, options: argparse.Namespace) -> str | None:
+    """Plays the bug's script if it has one, and otherwise seeds. Either must pass without the bug."""
+    program = str(options.build / "bin" / "godwit_cluster_sim")
+    script = SCRIPTS / f"{mutant.number}.txt"
+    is_kept = script.exists() and not options.renew
+    with tempfile.TemporaryDirectory() as found:
+        search = ["--theme", theme, "--stop", "--found", found, "--shrink", "200" if options.renew else "0"]
+        words = ["--replay", str(script)] if is_kept else ["--first", "1", "--count", str(options.seeds or SEEDS), *search]
+        fine, said = run([program, "--mutant", str(mutant.number), *words], options)
+        if fine and is_kept:
+            raise Undecided(f"{script.name} is STALE; ./dev mutants --renew {mutant.number} makes a new one")
+        if fine:
+            return None
+        if options.renew:
+            script.write_bytes(min(pathlib.Path(found).iterdir()).read_bytes())
+        if script.exists() and not run([program, "--replay", str(script)], options)[0]:
+            raise Undecided(f"{script.name} fails without the bug too")
+        seed = first_match(r"^FAILED: seed (\d+)", said, "")
+        if seed and not run([program, "--mutant", "0", "--first", seed, "--count", "1", *search], options)[0]:
+            raise Undecided(f"seed {seed} of the theme {theme} fails without the bug too")
+    return str(first_match(r"^FAILED: (.{,160})", said, said[-200:].strip()))
+
+
 def find_by_scenario(mutant, options):
     fine, said = run([str(options.build / "bin" / "raft_scenarios"), "--mutant", str(mutant.number)],
                      options)
@@ -127,28 +154,21 @@ def find(mutant, options):
     found = None
     if mutant.number in OF_CLUSTER_SCENARIOS or mutant.number in OF_GROUP_SCENARIOS:
         return find_by_cluster_scenario(mutant, options)
-    if mutant.number in OF_SNAPSHOTS:
-        return find_by_seed("godwit_server_sim", mutant, options)
-    if mutant.number in OF_SPREADING:
-        return find_by_seed("godwit_spread_sim", mutant, options)
-    if mutant.number in OF_SCALING:
-        return find_by_seed("godwit_scale_sim", mutant, options)
-    if mutant.number in OF_MEMBERSHIP:
-        return find_by_seed("godwit_member_sim", mutant, options)
     if mutant.number in OF_STORMS:
         return find_by_seed("godwit_storm_sim", mutant, options, STORM_SEEDS)
     if mutant.number in OF_THE_MODEL:
         return find_by_seed("model_check_nodes", mutant, options)
     if mutant.number in OF_THE_STORE:
         return find_by_seed("model_check_store", mutant, options)
-    if mutant.number in OF_THE_CLUSTER:
-        return find_by_seed("godwit_cluster_sim", mutant, options)
+    for theme, numbers in THEMES.items():
+        if mutant.number in numbers:
+            return find_in_cluster(theme, mutant, options)
     if mutant.number < OF_THE_BROKER and mutant.number not in OF_THE_COMMIT_CYCLE:
         found = (find_by_scenario(mutant, options)
                  or find_by_seed("godwit_sim", mutant, options))
     if mutant.number < OF_THE_FRONTS and mutant.number not in OF_THE_GROUPS:
         found = found or find_by_seed("godwit_session_sim", mutant, options)
-    return found or find_by_seed("godwit_node_sim", mutant, options)
+    return found or find_in_cluster("alone", mutant, options)
 
 
 def verdict(mutant, options):
@@ -186,6 +206,7 @@ def main():
     parser.add_argument("--seeds", type=int, help=f"of each search ({SEEDS}, or {STORM_SEEDS} storms)")
     parser.add_argument("--cpu-seconds", type=int, default=CPU_SECONDS)
     parser.add_argument("--jobs", type=int, default=os.cpu_count())
+    parser.add_argument("--renew", action="store_true")
     parser.add_argument("--clean", type=pathlib.Path, metavar="DIR")
     parser.add_argument("names", nargs="*", metavar="name")
     options = parser.parse_args()

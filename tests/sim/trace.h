@@ -14,7 +14,7 @@ namespace godwit::sim {
 
 class Trace {
  public:
-  explicit Trace(bool readable) : readable_(readable) {}
+  explicit Trace(bool readable, Instant begin = {}) : readable_(readable), begin_(begin) {}
 
   void add(std::uint64_t value) { hash_ = mix(hash_ ^ value); }
   [[nodiscard]] std::uint64_t hash() const { return hash_; }
@@ -25,13 +25,14 @@ class Trace {
   void say(Instant now, fmt::format_string<Arguments...> format, Arguments&&... arguments) const {
     if (readable_) {
       fmt::print("{:>12.3f} ms  {}\n",
-                 std::chrono::duration<double, std::milli>(now.time_since_epoch()).count(),
+                 std::chrono::duration<double, std::milli>(now - begin_).count(),
                  fmt::format(format, std::forward<Arguments>(arguments)...));
     }
   }
 
  private:
   const bool readable_;
+  const Instant begin_;
   std::uint64_t hash_ = 0;
 };
 

@@ -14,7 +14,8 @@ namespace godwit::testkit {
 constexpr Duration kUntilReady = std::chrono::seconds(5);
 constexpr Duration kAwaitedMax = std::chrono::seconds(30);
 
-BrokerCluster::BrokerCluster(const WorldOptions& options, const shard_server::ServerLimits& limits)
+BrokerCluster::BrokerCluster(const WorldOptions& options, const shard_server::ServerLimits& limits,
+                             std::uint32_t level)
     : options_(options),
       limits_(limits),
       network_(
@@ -31,12 +32,14 @@ BrokerCluster::BrokerCluster(const WorldOptions& options, const shard_server::Se
     disks_.at(place).node = shard_server::node_at(place);
     disks_.at(place).members = members;
     if (place < shard_server::kNodes) {
+      disks_.at(place).serial = level == membership::kNewestLevel ? 1 : 0;
       start(place);
-    } else {
-      disks_.at(place).serial = 1;
     }
   }
   pass(kUntilReady);
+  if (level > membership::kChangesLevel && level < membership::kNewestLevel) {
+    raise_level(level);
+  }
 }
 
 void BrokerCluster::raise_level(std::uint32_t level) {
@@ -49,7 +52,6 @@ void BrokerCluster::raise_level(std::uint32_t level) {
 }
 
 void BrokerCluster::spread() {
-  raise_level();
   for (const auto& one : nodes_) {
     if (one != nullptr) {
       one->shards().server().members().ask_for_spread();

@@ -18,12 +18,14 @@ class BrokerCluster {
   static constexpr std::size_t kPlaces = 9;
 
   // Returns when all nodes accept clients. `options` apply to every node, apart from its shards.
+  // Below the newest level, the nodes begin with stores of the first release.
   explicit BrokerCluster(const WorldOptions& options = {},
-                         const shard_server::ServerLimits& limits = {});
+                         const shard_server::ServerLimits& limits = {},
+                         std::uint32_t level = membership::kNewestLevel);
 
   // Asks all nodes for this feature level, and gives them the time to rise.
   void raise_level(std::uint32_t level = membership::kNewestLevel);
-  // Raises the level, asks for three copies of each shard, and calls `await_moves`.
+  // Asks for three copies of each shard, and calls `await_moves`.
   void spread();
   // Lets time pass until all storage nodes that run are ready, and no replica has to move.
   void await_moves();
@@ -54,7 +56,7 @@ class BrokerCluster {
   [[nodiscard]] shard_server::ServerLimits& limits() { return limits_; }
   // At a place from kNodes on, this adds a storage node unless an edge node was there.
   void start(std::size_t place);
-  // Starts an edge node at a place from kNodes on. It needs `raise_level`.
+  // Starts an edge node at a place from kNodes on.
   void start_edge(std::size_t place);
   // Lets time pass until the node accepts clients, and expects that within half a minute.
   void await_ready(std::size_t place);

@@ -27,16 +27,17 @@ FrontWorld::FrontWorld(const WorldOptions& options)
   };
   const auto policy = options.policy != nullptr ? options.policy : access::Policy::allow_all();
   shards_ = std::make_unique<WorldShards>(options.process, options.thread_count, now_);
+  now_ = shards_->kit().now();
   const auto rate_ledger = std::make_shared<front::RateLedger>();
   const auto memory_use =
       options.thread_count > 1 ? std::make_shared<front::MemoryUse>(options.thread_count) : nullptr;
   for (std::uint16_t i = 0; i < options.thread_count; ++i) {
     const front::ShardSettings shards{
-        .count = WorldShards::kCount,
+        .count = shards_->server().shards().identity().shard_count,
         .node = shards_->server().shards().identity().node,
         .is_clustered = options.process != nullptr && options.process->disk.is_clustered(),
         .is_in_memory = options.is_in_memory,
-        .placement_key = {3, 4},
+        .placement_key = options.placement_key,
         .space_is_low = options.space_is_low,
         .routes = &shards_->kit().routes()};
     const front::FrontSettings settings{.self = ThreadIndex(i),
@@ -73,11 +74,12 @@ TestClient& FrontWorld::open(std::size_t thread, bool answered_early, front::Pee
   front::PeerInfo peer{"test", "tcp"};
   peer.answered_early = answered_early;
   peer.kind = kind;
-  const auto index = threads_[thread].front->accept(std::move(peer), turn);
+  const auto index = threads_[thread].front->accept(peer, turn);
   if (!index) {
     throw std::runtime_error("the connection was not taken");
   }
   clients_.push_back(std::make_unique<TestClient>(*this, thread, *index));
+  clients_.back()->peer_ = std::move(peer);
   threads_[thread].clients[*index] = clients_.back().get();
   return *clients_.back();
 }

@@ -70,6 +70,7 @@ struct WorldOptions {
   std::vector<front::QueueRule> queue_rules = {};
   bool client_events = false;
   std::shared_ptr<const front::RatePlan> rates = nullptr;
+  HashKey placement_key{3, 4};
 };
 
 class WorldShards;

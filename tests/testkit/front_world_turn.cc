@@ -133,7 +133,7 @@ void FrontWorld::take_mail(Thread& thread, front::Turn& turn) {
       continue;
     }
     TestClient& client = *mail.client;
-    client.index_ = thread.front->adopt({"test", "tcp"}, std::move(mail.connect), turn);
+    client.index_ = thread.front->adopt(client.peer_, std::move(mail.connect), turn);
     client.gone_ = false;
     thread.clients[client.index_] = &client;
   }

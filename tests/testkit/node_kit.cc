@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "broker/records/message_record.h"
+#include "broker/shard_server/driver_options.h"
 #include "broker/shard_server/payloads/whole_records.h"
 
 namespace godwit::shard_server {
@@ -107,8 +108,8 @@ replica::DriverOptions test_driver_options() {
 
 ServerLimits limits_of_seed(std::uint64_t seed) {
   const auto workers = static_cast<std::uint16_t>(seed % 2 == 0 ? 1 : 2 + seed / 2 % 2);
-  if (!plays_at_scale(seed)) {
-    return {.workers = workers};
+  if (seed % 3 != 2) {
+    return with_delays({.workers = workers});
   }
   std::mt19937_64 random(seed);
   const auto up_to = [&](std::uint32_t most) {
@@ -198,6 +199,7 @@ std::vector<FoundReplica> NodeKit::find_shards(Disk& disk, replica::CommitCycle&
     if (auto recovery = replica::recover(disk.store, disk.markers, found.group).value()) {
       problem_ += recovery->damage;
       cycle.add(found.group, *recovery);
+      found.id = recovery->replica;
       found.recovered = recovery->recovered;
       found.generation = recovery->state.generation;
     } else {
@@ -210,6 +212,9 @@ std::vector<FoundReplica> NodeKit::find_shards(Disk& disk, replica::CommitCycle&
 }
 
 std::optional<FoundMember> NodeKit::find_member(Disk& disk) {
+  if (disk.store.size_bytes() == 0) {
+    disk.level = membership::kFirstLevel;  // An empty member has promised nothing.
+  }
   MemberStart start{.self = {.shape = shape_of(disk.members.size(), disk.shards),
                              .address = address_at(disk.node.value() - 1),
                              .disk = disk.id(),
@@ -224,7 +229,7 @@ std::optional<FoundMember> NodeKit::find_member(Disk& disk) {
     replica::CommitCycle earlier(disk.store, disk.markers);
     static_cast<void>(find_shards(disk, earlier));
     for (const NodeId node : disk.members) {
-      start.known_disks[node] = Disk{.node = node}.id();
+      start.known_disks[node] = Disk{.node = node, .serial = 0}.id();
     }
   }
   auto found = open_member(disk.store, disk.markers, *commit_cycle_, start);

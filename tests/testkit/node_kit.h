@@ -40,18 +40,18 @@ struct Disk {
   std::string zone;
   // A disk with the serial 0 begins as the store of a founder from before the meta group. Any other
   // disk begins as an empty directory.
-  std::uint8_t serial = 0;
+  std::uint8_t serial = 1;
   bool has_lost_writes = false;  // The next start is told so.
   bool may_be_damaged = false;   // A start that finds damage is no problem.
   // This stands for the file FORMAT. A node alone runs at this feature level.
-  std::uint32_t level = membership::kFirstLevel;
+  std::uint32_t level = membership::kNewestLevel;
   std::uint32_t known_level = membership::kNewestLevel;  // That of the next process.
   storage::LossyStore store;
   storage::MemoryMarkerStore markers;
   // Index of the first unreadable row among those that the state is read from; empty means none.
   std::optional<std::size_t> unreadable_row;
-  bool is_edge = false;            // Each process is an edge node, and begins with an empty store.
-  std::uint16_t shards = kShards;  // Only a node without fronts may have another number.
+  bool is_edge = false;  // Each process is an edge node, and begins with an empty store.
+  std::uint16_t shards = kShards;
   Duration recopy_after = std::chrono::minutes(10);  // See membership::Self::recopy_patience.
   Duration wall_ahead{};  // The wall clock of the machine is wrong by this much.
 };
@@ -79,13 +79,14 @@ class FaultyStore final : public storage::Store {
 // Returns options with short logs, so that replicas that lag need snapshots.
 [[nodiscard]] replica::DriverOptions test_driver_options();
 
-// A third of a simulator's seeds play at the newest level, with limits so small that its messages
-// have payloads of several pieces and go in slices, and with the delays of a real node. Every
-// second seed has two or three workers.
-[[nodiscard]] constexpr bool plays_at_scale(std::uint64_t seed) { return seed % 3 == 2; }
+// Most seeds of a simulator have the delays of a real node. A third have limits so small that their
+// messages have payloads of several pieces and go in slices. Every second has two or three workers.
 [[nodiscard]] ServerLimits limits_of_seed(std::uint64_t seed);
+// A fifth of the seeds play at an older level.
 [[nodiscard]] constexpr std::uint32_t level_of_seed(std::uint64_t seed) {
-  return plays_at_scale(seed) ? membership::kNewestLevel : membership::kFirstLevel;
+  return seed % 5 != 0 ? membership::kNewestLevel
+                       : membership::kFirstLevel +
+                             static_cast<std::uint32_t>(seed / 30 % (membership::kNewestLevel - 1));
 }
 // Returns a record of a shard's state with its payload in it.
 [[nodiscard]] std::string whole(const ShardServer& server, ByteView record);

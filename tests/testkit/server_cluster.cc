@@ -16,7 +16,9 @@ constexpr Duration kDrainMax = std::chrono::seconds(10);
 bool stores_only_used_payloads(const ShardServer& server) {
   std::map<records::PayloadRef, bool> used;
   for (const LocalShard& local : server.shards()) {
-    for (const records::PayloadRef& ref : local.replica->shard().payloads().all()) {
+    records::PayloadRefs refs = local.replica->shard().payloads().all();
+    local.history.add_refs(refs);
+    for (const records::PayloadRef& ref : refs) {
       used[ref] = true;
     }
   }

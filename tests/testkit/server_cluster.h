@@ -23,7 +23,7 @@ class ServerCluster {
   using Hear = std::function<void(const records::Answer& answer)>;
   // The nodes begin with disks of this serial (Disk::serial). Three of them start. With more
   // `places`, the functions that speak of all nodes mean the storage nodes that run.
-  ServerCluster(std::uint64_t seed, const ServerLimits& limits, Hear hear, std::uint8_t serial = 0,
+  ServerCluster(std::uint64_t seed, const ServerLimits& limits, Hear hear, std::uint8_t serial = 1,
                 std::size_t places = kNodes);
   // Each place gets a copy of `disk`, which is empty. There are at most kAddresses places.
   ServerCluster(std::uint64_t seed, const ServerLimits& limits, Hear hear, const Disk& disk,

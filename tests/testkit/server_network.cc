@@ -15,9 +15,49 @@ constexpr Duration kStep = std::chrono::milliseconds(20);
 
 }  // namespace
 
+ServerNetwork::ServerNetwork(std::uint64_t seed, ServerAt server_at, std::size_t places)
+    : random_(seed), server_at_(std::move(server_at)), places_(places), ways_(places * places) {
+  for (Way& one : ways_) {
+    one.random.seed(random_());
+  }
+}
+
+void ServerNetwork::disturb(std::size_t from, std::size_t to, Fault fault, int change) {
+  way(from, to).faults.at(static_cast<std::size_t>(fault)) += change;
+  reviewed_.at(from).reset();
+}
+
+void ServerNetwork::split(std::size_t one, std::size_t other) {
+  for (std::size_t place = 0; place < places_; ++place) {
+    if (place != one && place != other) {
+      cut(one, place);
+      cut(other, place);
+    }
+  }
+}
+
+void ServerNetwork::hold(std::size_t one, std::size_t other, Streams streams) {
+  for (const auto& [from, to] : {std::pair(one, other), std::pair(other, one)}) {
+    disturb(from, to, Fault::kHoldsFrames, streams != Streams::kPeerBatches ? 1 : 0);
+    disturb(from, to, Fault::kHoldsPeerBatches, streams != Streams::kFrames ? 1 : 0);
+  }
+}
+
+void ServerNetwork::mend() {
+  for (Way& one : ways_) {
+    one.faults = {};
+  }
+  reviewed_ = {};
+}
+
+bool ServerNetwork::is_clear(std::size_t one, std::size_t other) const {
+  return connected(one, other) && !is_frozen(one) && !is_frozen(other) &&
+         std::ranges::max(way(one, other).faults) == 0 &&
+         std::ranges::max(way(other, one).faults) == 0;
+}
+
 bool ServerNetwork::connected(std::size_t one, std::size_t other) const {
-  const bool is_cut = cut_ == std::pair(one, other) || cut_ == std::pair(other, one) ||
-                      sides_.at(one) != sides_.at(other);
+  const bool is_cut = way(one, other).has(Fault::kCut) || way(other, one).has(Fault::kCut);
   return runs(one) && runs(other) && !is_cut_off(one) && !is_cut_off(other) && !is_cut;
 }
 
@@ -49,12 +89,11 @@ ServerNetwork::Footing ServerNetwork::footing_of(std::size_t node) const {
   }
   const ServerIdentity& identity = server->shards().identity();
   const auto& state = server->members().membership().record().state;
-  return {identity.process, identity.node,   state ? state->version : 0,
-          is_cut_off(node), sides_.at(node), cut_};
+  return {identity.process, identity.node, state ? state->version : 0, is_cut_off(node)};
 }
 
 void ServerNetwork::review_link(std::size_t from, std::size_t to) {
-  ShardServer& server = *server_at_(from);
+  ShardServer& server = told(from);
   const std::optional<Link> link = link_now(from, to);
   const std::optional<Link> former = std::exchange(links_.at(from).at(to), link);
   if (former && link && former != link) {
@@ -114,7 +153,7 @@ void ServerNetwork::ended(std::size_t node) {
   std::erase_if(reports_, [&](const auto& one) { return one.to == node; });
   for (std::size_t other = 0; other < places_; ++other) {
     if (other != node && runs(other)) {
-      server_at_(other)->unreachable(last_ids_.at(node));
+      told(other).unreachable(last_ids_.at(node));
     }
   }
   links_.at(node) = {};
@@ -127,7 +166,6 @@ void ServerNetwork::ended(std::size_t node) {
 // --- out -----------------------------------------------------------------------------------------
 
 void ServerNetwork::take_from(std::size_t node, ToPeers to_peers, Instant now) {
-  ShardServer& server = *server_at_(node);
   if (to_peers.acquaintances) {
     dialed_.at(node) = std::move(to_peers.acquaintances->addresses);
     reviewed_.at(node).reset();
@@ -142,12 +180,13 @@ void ServerNetwork::take_from(std::size_t node, ToPeers to_peers, Instant now) {
     }
     raft_partners_.at(node).insert(to);
     const auto place = reached(node, to);
-    if (!place || one_of_hundred(faults_.frames_lost)) {
-      server.unreachable(to);
+    if (!place || way(node, *place).loses(faults_.frames_lost)) {
+      told(node).unreachable(to);
       continue;
     }
     const Instant due =
-        arrival(now + frame_delays_[*place], faults_.delay_max + faults_.frames_delay_max);
+        way(node, *place)
+            .arrival(now + frame_delays_[*place], faults_.delay_max + faults_.frames_delay_max);
     frames_.push_back({node, *place, due, std::move(frame), id_at(node)});
   }
   for (BatchTo& peer_batch : to_peers.peer_batches) {
@@ -163,38 +202,39 @@ void ServerNetwork::take_from(std::size_t node, ToPeers to_peers, Instant now) {
   }
 }
 
-Instant ServerNetwork::arrival(Instant now, Duration delay_max) {
+Instant ServerNetwork::Way::arrival(Instant now, Duration delay_max) {
   const auto steps = static_cast<std::uint64_t>(delay_max / kStep) + 1;
-  return now + kStep * static_cast<int>(random_() % steps);
+  return now + kStep * static_cast<int>(random() % steps);
 }
 
 void ServerNetwork::send(std::size_t node, const ReportTo& report, Instant now) {
   const auto to = reached(node, report.to);
-  if (!to || one_of_hundred(faults_.peer_batches_lost)) {
-    server_at_(node)->unreachable(report.to);
+  if (!to || way(node, *to).loses(faults_.peer_batches_lost)) {
+    told(node).unreachable(report.to);
     return;
   }
   reports_.push_back(
       {node,
        *to,
-       arrival(now, faults_.delay_max + faults_.peer_batches_delay_max),
+       way(node, *to).arrival(now, faults_.delay_max + faults_.peer_batches_delay_max),
        {server_at_(node)->shards().identity().process, membership::encode(report.report)}});
 }
 
 void ServerNetwork::send(std::size_t node, BatchTo peer_batch, Instant now) {
   const std::size_t to = reached(node, peer_batch.to).value_or(node);
-  if (to == node || one_of_hundred(faults_.peer_batches_lost)) {
-    server_at_(node)->unreachable(peer_batch.to);
+  if (to == node || way(node, to).loses(faults_.peer_batches_lost)) {
+    told(node).unreachable(peer_batch.to);
     return;
   }
-  const Instant due = std::max(last_due_.at(to).at(node),
-                               arrival(now, faults_.delay_max + faults_.peer_batches_delay_max));
+  const Instant due =
+      std::max(last_due_.at(to).at(node),
+               way(node, to).arrival(now, faults_.delay_max + faults_.peer_batches_delay_max));
   Bytes bytes = records::encode(std::move(peer_batch.peer_batch), true);
   if (bytes.size() > kStreamBytesMax) {
-    server_at_(node)->unreachable(peer_batch.to);
+    told(node).unreachable(peer_batch.to);
     return;
   }
-  if (faults_.peer_batches_changed > 0 && one_of_hundred(faults_.peer_batches_changed)) {
+  if (way(node, to).loses(faults_.peer_batches_changed)) {
     change(bytes);
   }
   last_due_.at(to).at(node) = due;
@@ -225,15 +265,14 @@ void ServerNetwork::note_taken(std::size_t node, const ChunkTaken& taken) {
 // --- in ------------------------------------------------------------------------------------------
 
 void ServerNetwork::deliver_reports(Instant now) {
-  for (auto& one : std::exchange(reports_, {})) {
-    if (is_under_way(one, now)) {
-      reports_.push_back(std::move(one));
-    } else if (!connected(one.from, one.to)) {
+  for (auto& one : take_arrived(reports_, now)) {
+    if (!connected(one.from, one.to)) {
       continue;  // The report is sent again when the link is back.
-    } else if (auto report = membership::decode_report(
-                   one.content.bytes, server_at_(one.to)->members().membership().self().shape)) {
-      server_at_(one.to)->members().hear(address_at(one.from), one.content.process.bytes,
-                                         *std::move(report));
+    }
+    if (auto report = membership::decode_report(
+            one.content.bytes, server_at_(one.to)->members().membership().self().shape)) {
+      told(one.to).members().hear(address_at(one.from), one.content.process.bytes,
+                                  *std::move(report));
     } else {
       problem_ = "a report cannot be read";
     }
@@ -243,20 +282,16 @@ void ServerNetwork::deliver_reports(Instant now) {
 void ServerNetwork::deliver(Instant now) {
   review_links();
   deliver_reports(now);
-  for (auto& one : std::exchange(peer_batches_, {})) {
-    if (is_under_way(one, now)) {
-      peer_batches_.push_back(std::move(one));
-    } else if (accepts(one.to, one.from, one.sender)) {
+  for (auto& one : take_arrived(peer_batches_, now)) {
+    if (accepts(one.to, one.from, one.sender)) {
       receive(one.sender, one.to, one.content);
     } else if (runs(one.from)) {
-      server_at_(one.from)->unreachable(last_ids_.at(one.to));
+      told(one.from).unreachable(last_ids_.at(one.to));
     }
   }
-  for (auto& one : std::exchange(frames_, {})) {
-    if (is_under_way(one, now)) {
-      frames_.push_back(std::move(one));
-    } else if (accepts(one.to, one.from, one.sender)) {
-      server_at_(one.to)->receive(one.sender, std::move(one.content));
+  for (auto& one : take_arrived(frames_, now)) {
+    if (accepts(one.to, one.from, one.sender)) {
+      told(one.to).receive(one.sender, std::move(one.content));
     }
   }
   move_snapshots();
@@ -266,9 +301,9 @@ void ServerNetwork::receive(NodeId from, std::size_t to, ByteView bytes) {
   auto peer_batch =
       records::decode_peer_batch(bytes, server_at_(to)->shards().identity().shard_count);
   if (peer_batch) {
-    server_at_(to)->receive(from, *std::move(peer_batch));
+    told(to).receive(from, *std::move(peer_batch));
   } else if (has_changed_peer_batches_) {
-    server_at_(to)->unreachable(from);  // As broker/shard_server/transport does.
+    told(to).unreachable(from);  // As broker/shard_server/transport does.
   } else {
     problem_ = fmt::format("a letter is {}", records::name_of(peer_batch.error()));
   }
@@ -290,11 +325,12 @@ bool ServerNetwork::move(Transfer& transfer) {
   const NodeId sender = last_ids_.at(transfer.from);
   if (!accepts(transfer.to, transfer.from, sender)) {
     if (runs(transfer.to) && transfer.to != transfer.from) {
-      server_at_(transfer.to)->unreachable(sender);
+      told(transfer.to).unreachable(sender);
     }
     return false;
   }
-  if (transfer.awaits_word) {
+  if (transfer.awaits_word || is_frozen(transfer.from) || is_frozen(transfer.to) ||
+      way(transfer.from, transfer.to).has(Fault::kHoldsFrames)) {
     return true;
   }
   auto chunk = transfer.sending.chunks->next();
@@ -302,18 +338,18 @@ bool ServerNetwork::move(Transfer& transfer) {
     problem_ = chunk ? "a snapshot has no end" : chunk.error().text;
     return false;
   }
-  if (one_of_hundred(faults_.chunks_damaged)) {
+  if (way(transfer.from, transfer.to).loses(faults_.chunks_damaged)) {
     (**chunk)[random_() % (*chunk)->size()] ^= std::byte{1};
   }
   transfer.awaits_word = true;
-  return server_at_(transfer.to)->receive_chunk(sender, **chunk).has_value();
+  return told(transfer.to).receive_chunk(sender, **chunk).has_value();
 }
 
 void ServerNetwork::end(const Transfer& transfer, bool arrived) {
   if (runs(transfer.from)) {
-    server_at_(transfer.from)
-        ->snapshot_sent(transfer.sending.id, transfer.sending.group, transfer.sending.replica,
-                        arrived ? std::optional(transfer.sending.last) : std::nullopt);
+    told(transfer.from)
+        .snapshot_sent(transfer.sending.id, transfer.sending.group, transfer.sending.replica,
+                       arrived ? std::optional(transfer.sending.last) : std::nullopt);
   }
 }
 

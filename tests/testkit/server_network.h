@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include <list>
 #include "broker/shard_server/server/shard_server.h"
 #include "tests/testkit/node_kit.h"
 
@@ -45,33 +46,36 @@ class ServerNetwork {
  public:
   // Returns the shard server at a place, or null if that node does not run.
   using ServerAt = std::function<ShardServer*(std::size_t place)>;
-  ServerNetwork(std::uint64_t seed, ServerAt server_at, std::size_t places = kNodes)
-      : random_(seed), server_at_(std::move(server_at)), places_(places) {}
+  ServerNetwork(std::uint64_t seed, ServerAt server_at, std::size_t places = kNodes);
 
   void set_faults(const NetworkFaults& faults) { faults_ = faults; }
   // Cuts the node off from all others, or connects it again.
   void cut_off(std::size_t node, bool is_cut_off) { cut_off_.at(node) = is_cut_off; }
   [[nodiscard]] bool is_cut_off(std::size_t node) const { return cut_off_.at(node); }
+  // Each direction of a link counts its faults, so that they can overlap.
+  enum class Fault : std::uint8_t {
+    kCut,  // It ends both directions.
+    kDrops,
+    kHoldsFrames,
+    kHoldsPeerBatches,
+  };
+  // `change` is 1 when the fault begins, and -1 when it ends.
+  void disturb(std::size_t from, std::size_t to, Fault fault, int change = 1);
+  [[nodiscard]] bool is_clear(std::size_t one, std::size_t other) const;
   // Cuts the link between two nodes.
-  void cut(std::size_t one, std::size_t other) { cut_ = {one, other}; }
+  void cut(std::size_t one, std::size_t other) { disturb(one, other, Fault::kCut); }
   // Cuts all links between these two nodes and the others.
-  void split(std::size_t one, std::size_t other) { sides_.at(one) = sides_.at(other) = true; }
+  void split(std::size_t one, std::size_t other);
   // Keeps what is sent to a process that stands still, until it goes on.
   void freeze(std::size_t node, bool is_frozen) { frozen_.at(node) = is_frozen; }
   [[nodiscard]] bool is_frozen(std::size_t node) const { return frozen_.at(node); }
   // Traffic between two nodes can be held back and arrives afterwards, as with TCP. Raft frames and
   // peer batches have separate streams.
   enum class Streams : std::uint8_t { kBoth, kFrames, kPeerBatches };
-  void hold(std::size_t one, std::size_t other, Streams streams = Streams::kBoth) {
-    held_ = {one, other};
-    held_streams_ = streams;
-  }
+  void hold(std::size_t one, std::size_t other, Streams streams = Streams::kBoth);
   void delay_frames_to(std::size_t node, Duration delay) { frame_delays_[node] = delay; }
-  void mend() {
-    cut_.reset();
-    sides_ = {};
-    held_.reset();
-  }
+  // Ends the faults of all links.
+  void mend();
   // Reports the end of a process: data on its way to it is lost, and the other nodes are notified.
   void ended(std::size_t node);
 
@@ -79,6 +83,10 @@ class ServerNetwork {
   void take_from(std::size_t node, ToPeers to_peers, Instant now);
   // Delivers everything that has arrived by `now`.
   void deliver(Instant now);
+  // Returns whether the node was given anything since the last call, and so needs a turn.
+  [[nodiscard]] bool take_news(std::size_t node) {
+    return std::exchange(has_news_.at(node), false);
+  }
   [[nodiscard]] bool moves_snapshots() const { return !transfers_.empty(); }
   // Returns the nodes to which this one has sent Raft messages since the last call.
   [[nodiscard]] std::set<NodeId> take_raft_partners(std::size_t node) {
@@ -114,8 +122,6 @@ class ServerNetwork {
     NodeId id;
     std::uint64_t version = 0;
     bool is_cut_off = false;
-    bool side = false;
-    std::optional<std::pair<std::size_t, std::size_t>> cut;
     friend bool operator==(const Footing&, const Footing&) = default;
   };
   // A Transfer is a snapshot that is being sent.
@@ -126,16 +132,47 @@ class ServerNetwork {
     bool awaits_word = false;  // Waits for confirmation that the last chunk is written.
   };
 
-  bool one_of_hundred(std::size_t chance) { return random_() % 100 < chance; }
+  // A Way is one direction of a link. Its own chance keeps other links from changing its fate.
+  struct Way {
+    [[nodiscard]] bool has(Fault fault) const {
+      return faults.at(static_cast<std::size_t>(fault)) > 0;
+    }
+    [[nodiscard]] bool loses(std::size_t percent) {
+      return has(Fault::kDrops) || (percent > 0 && random() % 100 < percent);
+    }
+    [[nodiscard]] Instant arrival(Instant now, Duration delay_max);
+
+    std::array<int, 4> faults{};
+    std::minstd_rand random;
+  };
+
+  [[nodiscard]] Way& way(std::size_t from, std::size_t to) { return ways_.at(from * places_ + to); }
+  [[nodiscard]] const Way& way(std::size_t from, std::size_t to) const {
+    return ways_.at(from * places_ + to);
+  }
+  ShardServer& told(std::size_t node) {
+    has_news_.at(node) = true;
+    return *server_at_(node);
+  }
   [[nodiscard]] bool runs(std::size_t node) const { return server_at_(node) != nullptr; }
   [[nodiscard]] bool connected(std::size_t one, std::size_t other) const;
   template <class Content>
   [[nodiscard]] bool is_under_way(const Sent<Content>& one, Instant now) const {
-    constexpr Streams kOther =
-        std::is_same_v<Content, replica::Frame> ? Streams::kPeerBatches : Streams::kFrames;
-    return one.due > now || is_frozen(one.to) ||
-           (held_streams_ != kOther &&
-            (held_ == std::pair(one.from, one.to) || held_ == std::pair(one.to, one.from)));
+    constexpr Fault kHolds =
+        std::is_same_v<Content, replica::Frame> ? Fault::kHoldsFrames : Fault::kHoldsPeerBatches;
+    return one.due > now || is_frozen(one.to) || way(one.from, one.to).has(kHolds);
+  }
+  // Removes and returns what has arrived.
+  template <class Content>
+  [[nodiscard]] std::list<Sent<Content>> take_arrived(std::list<Sent<Content>>& all,
+                                                      Instant now) const {
+    std::list<Sent<Content>> arrived;
+    for (auto next = all.begin(); next != all.end();) {
+      if (const auto one = next++; !is_under_way(*one, now)) {
+        arrived.splice(arrived.end(), all, one);
+      }
+    }
+    return arrived;
   }
   [[nodiscard]] NodeId id_at(std::size_t node) const;
   [[nodiscard]] std::optional<Link> link_now(std::size_t from, std::size_t to) const;
@@ -151,7 +188,6 @@ class ServerNetwork {
   }
   void send(std::size_t node, const ReportTo& report, Instant now);
   void deliver_reports(Instant now);
-  [[nodiscard]] Instant arrival(Instant now, Duration delay_max);
   void send(std::size_t node, BatchTo peer_batch, Instant now);
   void receive(NodeId from, std::size_t to, ByteView bytes);
   void change(Bytes& peer_batch);
@@ -167,15 +203,13 @@ class ServerNetwork {
   NetworkFaults faults_;
   bool has_changed_peer_batches_ = false;
   std::array<bool, kAddresses> cut_off_{};
-  std::array<bool, kAddresses> sides_{};
+  std::array<bool, kAddresses> has_news_{};
   std::array<bool, kAddresses> frozen_{};
-  std::optional<std::pair<std::size_t, std::size_t>> cut_;
-  std::optional<std::pair<std::size_t, std::size_t>> held_;
-  Streams held_streams_ = Streams::kBoth;
+  std::vector<Way> ways_;
   std::map<std::size_t, Duration> frame_delays_;  // By receiver.
-  std::vector<Sent<replica::Frame>> frames_;
-  std::vector<Sent<Bytes>> peer_batches_;
-  std::vector<Sent<SentReport>> reports_;
+  std::list<Sent<replica::Frame>> frames_;
+  std::list<Sent<Bytes>> peer_batches_;
+  std::list<Sent<SentReport>> reports_;
   std::array<std::array<std::optional<Link>, kAddresses>, kAddresses> links_;
   // The addresses that each node dials; empty until it has said so.
   std::array<std::optional<std::vector<membership::Address>>, kAddresses> dialed_;

@@ -44,6 +44,11 @@ StateRows state_rows(const Disk& disk, ShardId shard) {
       const ByteView key = row->key.subspan(prefix_bytes);
       if (table == storage::Table::kQueue && as_text(key).front() == 'q') {
         add_page(keys, row->key, value, rows);
+      } else if (table == storage::Table::kSession && as_text(key).front() == 's') {
+        // Where the first page begins depends on when the replica has saved.
+        records::SessionRow session = records::decode_session(value).value();
+        session.head_page = session.head_sequence = {};
+        rows["session " + to_hex(key)] = to_hex(records::encode(session));
       } else {
         rows[std::string(storage::name(table)) + " " + to_hex(key)] = to_hex(value);
       }

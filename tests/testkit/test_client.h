@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "broker/front/common/ids.h"
+#include "broker/front/state/peer.h"
 #include "broker/mqtt/codec/decoder.h"
 #include "broker/mqtt/codec/encoder.h"
 #include "tests/testkit/connect_spec.h"
@@ -107,6 +108,7 @@ class TestClient {
   void parse();
 
   FrontWorld* world_;
+  front::PeerInfo peer_;
   std::size_t thread_;
   front::ConnectionIndex index_;
   bool gone_ = false;              // The front has no such connection, or not yet.

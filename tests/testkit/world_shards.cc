@@ -18,14 +18,25 @@ WorldShards::WorldShards(const WorldProcess* process, std::uint16_t thread_count
     node_ = std::make_unique<shard_server::NodeKit>(
         process->disk, process->life, now, process->limits, thread_count, process->options);
   }
-  CHECK(node_->problem().empty());
+  if (node_->misfit()) {
+    throw DiskRefused();
+  }
+  if (!node_->problem().empty()) {
+    throw std::runtime_error(node_->problem());
+  }
   if (process != nullptr && process->disk.is_clustered()) {
     is_clustered_ = true;  // The shards cannot settle without the other nodes.
     return;
   }
   // As in broker/node/shards/node_shards.cc, no client is admitted before every shard has
   // attached this process.
-  while (!have_settled(node_->server().shards())) {
+  constexpr int kTurnsMax = 100'000;
+  for (int turns = 0; !have_settled(node_->server().shards()); ++turns) {
+    if (turns == kTurnsMax) {
+      throw std::runtime_error("the start never ends " + node_->server().shards().failure());
+    }
+    // The only voter of a converted store waits for an election timeout.
+    node_->pass(std::chrono::milliseconds(turns > 1'000 ? 10 : 0));
     node_->turn_alone();
     node_->cycle();
   }
@@ -47,12 +58,12 @@ void WorldShards::introduce(front::Front& front) {
 }
 
 Instant WorldShards::next_deadline() const {
-  if (is_clustered_) {
+  if (is_clustered_ || !commits_) {
     return node_->server().next_deadline();
   }
   // The heartbeats of replicas without peers are left out, because tests skip long times.
   Instant soonest = kNever;
-  for (std::uint16_t number = 0; number < kCount; ++number) {
+  for (std::uint16_t number = 0; number < node_->server().shards().size(); ++number) {
     soonest = std::min(soonest, node_->server().shards().at(ShardId(number)).next_deadline(false));
   }
   return soonest;
@@ -64,19 +75,22 @@ void WorldShards::take(records::ShardMail& mail) {
 }
 
 bool WorldShards::due() const {
-  return has_mail_ || node_->gathers() || node_->has_news() || next_deadline() <= now_;
+  return has_mail_ || (commits_ && node_->gathers()) || node_->has_news() ||
+         next_deadline() <= now_;
 }
 
 void WorldShards::step(bool commits) {
   node_->be_at(now_);
-  const bool has_turn = has_mail_ || node_->has_news() || next_deadline() <= now_;
-  if (node_->gathers() && (commits || !has_turn)) {
+  const auto has_turn = [&] { return has_mail_ || node_->has_news() || next_deadline() <= now_; };
+  if (commits_ && node_->gathers() && (commits || !has_turn())) {
     node_->cycle();
     return;
   }
   has_mail_ = false;
   node_->turn();
-  CHECK(node_->server().shards().failure().empty());
+  if (const std::string& failure = node_->server().shards().failure(); !failure.empty()) {
+    throw std::runtime_error(failure);
+  }
 }
 
 std::vector<records::Answers::One> WorldShards::run(records::ShardMail& mail) {

@@ -5,6 +5,7 @@
 #include <memory>
 #include <vector>
 
+#include <stdexcept>
 #include "base/telemetry/metrics.h"
 #include "base/time.h"
 #include "broker/front/front.h"
@@ -21,6 +22,11 @@ struct WorldProcess {
   replica::DriverOptions options = shard_server::test_driver_options();
 };
 
+// This is thrown if a node of a cluster refuses to start with its disk.
+struct DiskRefused : std::runtime_error {
+  DiskRefused() : std::runtime_error("the node refuses its disk") {}
+};
+
 class WorldShards final {
  public:
   static constexpr std::uint16_t kCount = shard_server::kShards;
@@ -33,6 +39,8 @@ class WorldShards final {
   [[nodiscard]] shard_server::ShardServer& server() { return node_->server(); }
   [[nodiscard]] shard_server::NodeKit& kit() { return *node_; }
   void wake() { has_mail_ = true; }
+  // From now on the caller runs the commit cycles, as slowly as its disk would.
+  void leave_commits_to_caller() { commits_ = false; }
 
   // Introduces a front to the shards. Call it before the front has clients.
   void introduce(front::Front& front);
@@ -55,6 +63,7 @@ class WorldShards final {
   std::unique_ptr<shard_server::Disk> own_disk_;
   std::unique_ptr<shard_server::NodeKit> node_;
   bool has_mail_ = false;
+  bool commits_ = true;
   bool is_clustered_ = false;
 };
 

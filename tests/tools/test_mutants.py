@@ -31,20 +31,29 @@ class Mutants(unittest.TestCase):
 class Search(unittest.TestCase):
     """Runs tests/sim/mutants.py for one planted bug, with a script in place of its simulator."""
 
-    def search(self, script, *flags):
+    def search(self, script, *flags, bug="401"):
         build = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        simulator = build / "bin" / "godwit_server_sim"
+        simulator = build / "bin" / "godwit_cluster_sim"
         simulator.parent.mkdir()
         simulator.write_text(f"#!/bin/sh\n{script}\n", encoding="ascii")
         simulator.chmod(0o755)
         words = [sys.executable, mutants.TOP / "tests" / "sim" / "mutants.py", "--build", build]
-        done = subprocess.run([*words, *flags, "211"], capture_output=True, text=True, check=False)
+        done = subprocess.run([*words, *flags, bug], capture_output=True, text=True, check=False)
         return done.returncode, done.stdout.splitlines()[0].partition(": ")[2]
 
     def test_a_bug_survives_all_its_seeds_or_is_found(self):
         script = 'test "$6" -lt 7 || { echo "FAILED: seed 7"; exit 1; }'
         self.assertEqual(self.search(script, "--seeds", "6"), (1, "SURVIVES"))
         self.assertEqual(self.search(script, "--seeds", "7"), (0, "seed 7"))
+
+    def test_a_seed_that_fails_without_the_bug_has_not_found_it(self):
+        self.assertEqual(self.search('echo "FAILED: seed 7"; exit 1'),
+                         (1, "UNDECIDED: seed 7 of the theme alone fails without the bug too"))
+
+    def test_a_kept_script_that_passes_with_its_bug_is_stale(self):
+        code, said = self.search("true", bug="706")
+        self.assertEqual(code, 1)
+        self.assertIn("706.txt is STALE", said)
 
     def test_a_search_that_is_killed_has_no_survivor_and_has_found_nothing(self):
         code, said = self.search("kill -KILL $$")

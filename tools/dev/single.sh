@@ -48,6 +48,22 @@ verb_sim() {
     build/mutants/bin/godwit_sim "$@"
 }
 
+verb_search() {
+  local minutes=10
+  if [[ ${1-} == [0-9]* ]]; then
+    minutes=$1
+    shift
+  fi
+  [[ " $* " == *" --first"* ]] || set -- --first "$(date +%s)000" "$@"
+  [[ " $* " == *" --jobs"* ]] || set -- --jobs "$(nproc)" "$@"
+  [[ " $* " == *" --count"* || " $* " == *" --minutes"* ]] || set -- --minutes "$minutes" "$@"
+  STEPS=4
+  step "packages" "$PACKAGES_HINT" packages build test
+  configure_and_compile mutants godwit_cluster_sim
+  step "search $*" "./dev search --script FILE tells what happened; tests/sim/cluster/README.md" \
+    build/mutants/bin/godwit_cluster_sim "$@"
+}
+
 verb_scenarios() {
   STEPS=4
   step "packages" "$PACKAGES_HINT" packages build test

@@ -128,7 +128,7 @@ GAPS = [
         "under load; the calls of a start are had with a node alone (tests/faults)"),
     Gap("R12, R13", "loss of power", "of ext4; not of other file systems"),
     Gap("R15", "every state that a loss of power can leave",
-        "by simulation: tests/sim/node, tests/sim/session", "done"),
+        "by simulation: tests/sim/cluster, tests/sim/session", "done"),
     Gap("R21", "a slow disk", "how long others wait for it is shown, and not judged"),
     Gap("R22", "a disk that hangs", "for one second, and for six to nine, not for a minute"),
 ]

@@ -40,12 +40,10 @@ Venue::Venue(const Scene& scene)
   }
   options_.policy = policies_.front();
   if (scene.setup != Setup::kCluster) {
-    disk_.level = membership::kNewestLevel;
     start_single(Instant(std::chrono::hours(1)));
     return;
   }
   cluster_ = std::make_unique<testkit::BrokerCluster>(options_);
-  cluster_->raise_level();
   for (std::size_t place = 0; place < shard_server::kNodes; ++place) {
     add(cluster_->node(place));
   }

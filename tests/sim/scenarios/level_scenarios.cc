@@ -10,10 +10,7 @@ class OutdatedEdge : public testing::Test {
   static constexpr std::size_t kPlace = 3;
   static constexpr std::uint32_t kItsLevel = level_of(membership::Feature::kEdgeNodes);
 
-  OutdatedEdge() {
-    cluster_.raise_level(kItsLevel);
-    cluster_.disk(kPlace).known_level = kItsLevel;
-  }
+  OutdatedEdge() { cluster_.disk(kPlace).known_level = kItsLevel; }
   [[nodiscard]] const membership::State& state() {
     return cluster_.node(0).shards().server().members().membership().record().state.value();
   }
@@ -22,7 +19,7 @@ class OutdatedEdge : public testing::Test {
     cluster_.await_ready(kPlace);
   }
 
-  BrokerCluster cluster_;
+  BrokerCluster cluster_{{}, {}, kItsLevel};
 };
 
 TEST_F(OutdatedEdge, hinders_the_rise_until_it_is_upgraded) {

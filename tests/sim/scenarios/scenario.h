@@ -1,4 +1,4 @@
-// A cluster at feature level 3, whose scenarios choose the shards of their clients and topics.
+// A cluster whose scenarios choose the shards of their clients and topics.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -17,8 +17,7 @@ class Scenario : public testing::Test {
 
   explicit Scenario(const shard_server::ServerLimits& limits = {}, const WorldOptions& options = {})
       : cluster_(options, limits) {
-    cluster_.raise_level();
-    pass(5);  // The leaders spread.
+    pass(7);  // The leaders spread.
   }
 
   void pass(int seconds) { cluster_.pass(std::chrono::seconds(seconds)); }

@@ -69,7 +69,7 @@ TEST(ClusterCosts, an_acknowledgement_does_not_wait_while_a_message_waits_for_it
 
 TEST(ClusterCosts, a_broadcast_goes_in_slices_only_at_the_level_and_keeps_its_order) {
   constexpr std::uint64_t kDevices = 9;
-  BrokerCluster cluster({}, {.slice_sessions_max = 1});
+  BrokerCluster cluster({}, {.slice_sessions_max = 1}, membership::kFirstLevel);
   std::vector<TestClient*> devices;
   for (std::size_t number = 0; number < kDevices; ++number) {
     devices.push_back(

@@ -96,7 +96,8 @@ TEST_F(ClusterLoad, large_publishes_take_turns_and_a_small_one_passes_them) {
   for (const mqtt::Publish& message : subscriber.take_publishes()) {
     order += as_text(message.payload).front();
   }
-  EXPECT_THAT(order, testing::AnyOf("0312", "0321"));  // QoS 2 takes a longer way.
+  // The first payload goes ahead of its message, and QoS 2 takes a longer way.
+  EXPECT_THAT(order, testing::AnyOf("3012", "3021"));
   EXPECT_EQ(sum("godwit_large_publishes_waiting"), 0);
 }
 

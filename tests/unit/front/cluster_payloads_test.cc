@@ -34,7 +34,7 @@ class ClusterPayloads : public testing::Test {
   }
 
   const std::string large_ = std::string(records::kPieceBytesMax, 'x') + "the second piece";
-  BrokerCluster cluster_;
+  BrokerCluster cluster_{{}, {}, membership::kFirstLevel};
   TestClient& publisher_ = cluster_.connect(0, "publisher", ConnectSpec{});
 };
 

@@ -29,7 +29,6 @@ class ClusterRetainedOrder : public Cluster, public testing::WithParamInterface<
       cluster_.subscribe(*subscribers_.back(), "#",
                          number < 6 ? Qos::kAtLeastOnce : Qos::kAtMostOnce);
     }
-    cluster_.raise_level();
   }
 
   void push(TestClient& client, int topic, const std::string& payload, bool retain) {

@@ -70,6 +70,7 @@ TEST_F(ClusterRetained, messages_of_a_client_replace_its_will) {
     cluster_.mend();
     cluster_.pass(std::chrono::seconds(2));
   }
+  cluster_.pass(std::chrono::seconds(8));  // A SUBACK waits while a leader is new.
   TestClient& reader = cluster_.connect(2, "reader", ConnectSpec{});
   cluster_.subscribe(reader, "t/#", Qos::kAtMostOnce);
   EXPECT_EQ(texts_of(reader.take_publishes()), Texts(ids.size(), "online"));

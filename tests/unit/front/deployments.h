@@ -20,21 +20,15 @@ inline std::string name_of_deployment(const testing::TestParamInfo<Deployment>& 
 
 class Deployed : public testing::TestWithParam<Deployment> {
  protected:
-  void start(const testkit::WorldOptions& options) {
+  void start(const testkit::WorldOptions& options, std::uint32_t level = membership::kNewestLevel) {
+    disk_.level = level;
     options_ = options;
     options_.thread_count = 2;
     if (GetParam() == Deployment::kCluster) {
-      cluster_ = std::make_unique<testkit::BrokerCluster>(options_);
+      cluster_ =
+          std::make_unique<testkit::BrokerCluster>(options_, shard_server::ServerLimits(), level);
     } else {
       start_alone(Instant(std::chrono::hours(1)), {});
-    }
-  }
-
-  void start_at_newest_level(const testkit::WorldOptions& options) {
-    disk_.level = membership::kNewestLevel;
-    start(options);
-    if (cluster_ != nullptr) {
-      cluster_->raise_level();
     }
   }
 

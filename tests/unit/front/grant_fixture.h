@@ -17,7 +17,7 @@ class WithGrants : public Deployed {
 
   void begin(testkit::WorldOptions options = {}) {
     options.limits.queue_messages_max = 2;
-    start_at_newest_level(options);
+    start(options);
     accept_tokens();
   }
   void accept_tokens() {

@@ -173,7 +173,7 @@ TEST_P(Granted, renewal_of_a_registered_client_reaches_its_later_session) {
 }
 
 TEST_P(Granted, login_is_refused_below_feature_level_3) {
-  start({});
+  start({}, membership::kFirstLevel);
   accept_tokens();
   EXPECT_EQ(answer_to(open(), "c", with_token("#")).reason_code, ReasonCode::kServerUnavailable);
 }

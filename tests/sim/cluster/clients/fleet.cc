@@ -1,0 +1,216 @@
+#include "tests/sim/cluster/clients/fleet.h"
+
+#include <algorithm>
+#include "tests/sim/cluster/clients/packet_text.h"
+
+namespace godwit::cluster_sim {
+
+SimClient* Fleet::find(std::string_view name) {
+  const auto found = std::ranges::find(clients_, name, &SimClient::name);
+  return found == clients_.end() ? nullptr : &*found;
+}
+
+// A load balancer mostly chooses a ready node.
+Machine* Fleet::choose(sim::Chance& chance, Bits but) {
+  const bool needs_ready = gathers_at_ || !chance.one_in(3);
+  std::vector<Machine*> all;
+  for (Machine& one : brokers_) {
+    if ((needs_ready ? one.is_ready() : one.listens()) &&
+        (gathers_at_.value_or(kAll) & bit(one.place)) != 0) {
+      all.push_back(&one);
+    }
+  }
+  const auto is_shunned = [&](const Machine* one) { return (but & bit(one->place)) != 0; };
+  if (!std::ranges::all_of(all, is_shunned)) {
+    std::erase_if(all, is_shunned);
+  }
+  return all.empty() ? nullptr : chance.pick(all);
+}
+
+bool Fleet::act(const Line& line) {
+  static constexpr auto kOfClients = std::to_array<std::string_view>(
+      {"publish", "subscribe", "unsubscribe", "leave", "drop", "move"});
+  if (std::ranges::count(kOfClients, line.verb) > 0) {
+    if (SimClient* client = find(line.word(0))) {
+      act(line, *client);
+    }
+  } else if (line.verb == "client") {
+    clients_.emplace_back(line, history_, trace_, outcome_);
+  } else if (line.verb == "read") {
+    if (Machine* machine = choose(chance_)) {
+      add_visitor(fmt::format("reader-{}", clients_.size()), *machine)
+          .order(Line{0, "subscribe", {"", line.word(0)}}.with("qos"));
+    }
+  } else if (line.verb == "connector") {
+    connector_.emplace(line.word(0), history_.plan.seed);
+    connector_->watcher = [this](mqtt::Sender sender, ByteView packet) {
+      if (trace_.readable()) {
+        trace_.say(history_.now, "the connector {} {}",
+                   sender == mqtt::Sender::kClient ? "->" : "<-",
+                   packet_text(frames_of(packet).at(0),
+                               {.version = mqtt::ProtocolVersion::k5_0, .sender = sender}));
+      }
+    };
+    history_.connector = {line.word(0), bit(history_.shard_of(SimConnector::client_id()))};
+  } else if (line.verb == "target" && connector_) {
+    using enum SimConnector::Target;
+    const std::string& how = line.word(0);
+    connector_moves_ = how == "moves";
+    connector_->set_target(how == "rejects" ? kRejects : (how == "fails" ? kFails : kAccepts));
+  } else {
+    return line.verb == "target";
+  }
+  return true;
+}
+
+void Fleet::act(const Line& line, SimClient& client) {
+  if (line.verb == "move") {
+    const bool may_stay = !client.connected() || client.chance.one_in(5) || line.words.size() > 1;
+    Bits shunned = may_stay ? 0 : bit(client.connection()->place);
+    for (const std::string& name : std::span(line.words).subspan(1)) {
+      const Machine* leader = brokers_.leader_for(name);
+      shunned |= leader == nullptr ? 0 : bit(leader->place);
+    }
+    if (Machine* machine = choose(client.chance, shunned)) {
+      client.connect(*machine);
+    }
+  } else if (line.verb == "leave" || line.verb == "drop") {
+    line.verb == "leave" ? client.leave() : client.drop();
+    client.returns_at = line.has("stays") ? kNever : history_.now + line.time("for");
+  } else {
+    client.order(line);
+  }
+}
+
+SimClient& Fleet::add_visitor(const std::string& name, Machine& machine) {
+  SimClient& client = clients_.emplace_back(Line{0, "client", {name}}.with("clean").with("once"),
+                                            history_, trace_, outcome_);
+  client.connect(machine);
+  return client;
+}
+
+void Fleet::gather(Bits places) {
+  gathers_at_ = places;
+  for (SimClient& client : clients_) {
+    client.returns_at = history_.now;
+    if (client.connected() && (places & bit(client.connection()->place)) == 0) {
+      client.drop();
+    }
+  }
+  if (connector_) {
+    connector_->set_target(SimConnector::Target::kAccepts);
+  }
+}
+
+void Fleet::tick() {
+  for (SimClient& client : clients_) {
+    attend(client);
+    client.exchange();
+  }
+  if (connector_) {
+    attend_connector();
+  }
+  if (backup_) {
+    attend_backup();
+  }
+}
+
+void Fleet::attend(SimClient& client) {
+  const bool gives_up = !gathers_at_ && client.connected() && client.waits() &&
+                        history_.now > client.active_at() + client.line().time("patience", 60'000);
+  if ((gives_up || (!client.connected() && history_.now >= client.returns_at)) &&
+      !client.line().has("once")) {
+    if (Machine* machine = choose(client.chance, gives_up ? bit(client.connection()->place) : 0)) {
+      client.connect(*machine);
+    }
+  }
+}
+
+void Fleet::attend_connector() {
+  if (std::exchange(connector_moves_, false) || (!connector_->connected() && chance_.one_in(10))) {
+    if (const Machine* machine = choose(chance_)) {
+      trace_.say(history_.now, "the connector starts at node {}", machine->place);
+      connector_place_ = machine->place;
+      connector_->start(*machine->node);
+    }
+  }
+  if (brokers_.at(connector_place_).moves()) {
+    connector_->exchange();
+  }
+  if (history_.connector->subscribed == kNever && connector_->is_subscribed()) {
+    history_.connector->subscribed = history_.stamp();
+  }
+}
+
+void Fleet::back_up(const Machine& machine, const std::string& client_id) {
+  // The client has to stay away, or it would take its messages out of the backup.
+  const SimClient* client = find(client_id);
+  if (backup_ || !machine.is_ready() || client == nullptr || client->session() == nullptr ||
+      client->returns_at != kNever) {
+    return;
+  }
+  begun_backup_ = {history_.stamp(), client_id};
+  backup_.emplace(
+      BackupNodes{
+          history_.plan.places(),
+          [this](std::size_t place) {
+            return brokers_.at(place).moves() ? brokers_.at(place).node.get() : nullptr;
+          },
+          [this](std::size_t place) -> shard_server::Disk& { return brokers_.at(place).disk; },
+          [this](std::size_t one, std::size_t other) {
+            return brokers_.network().is_clear(one, other);
+          },
+          history_.plan.placement_key()},
+      machine.place);
+}
+
+void Fleet::attend_backup() {
+  backup_->step();
+  if (!backup_->is_over() && !gathers_at_) {
+    return;
+  }
+  trace_.say(history_.now, "the backup is over {}", backup_->failure());
+  if (backup_->is_taken()) {
+    for (const SimBackup::Restored& one : backup_->restore_and_read(begun_backup_.client)) {
+      begun_backup_.arrivals.push_back({.message = history_.message_with(as_bytes(one.payload)),
+                                        .topic = one.topic,
+                                        .is_retained = one.retain});
+    }
+    history_.backups.push_back(begun_backup_);
+  } else if (!history_.plan.line.has("recopy") &&
+             !history_.feels(Trouble::kFault, {begun_backup_.began, history_.now})) {
+    outcome_.find("backup-fails", backup_->failure());
+  }
+  backup_.reset();
+}
+
+void Fleet::node_ends(const Machine& machine) {
+  for (SimClient& client : clients_) {
+    client.node_ends(machine);
+  }
+  if (connector_ && connector_place_ == machine.place) {
+    connector_->process_ended();
+  }
+  if (backup_) {
+    backup_->process_ended(machine.place);
+  }
+}
+
+std::string Fleet::look_at_waits() const {
+  for (const SimClient& client : clients_) {
+    if (!client.is_served() &&
+        (client.connected() || (!client.line().has("once") && client.returns_at != kNever))) {
+      return client.name() + (client.online() ? " waits for answers" : " is not accepted");
+    }
+  }
+  return connector_ && !connector_->idle() ? "the connector does not finish" : "";
+}
+
+void Fleet::close_books() {
+  if (connector_) {
+    history_.connector->stored = connector_->stored();
+    outcome_.find("wrong-connector", connector_->complaint());
+  }
+}
+
+}  // namespace godwit::cluster_sim

@@ -1,0 +1,56 @@
+// The Fleet has the clients, the connector and the backup of a run. It carries out their lines.
+#pragma once
+
+#include "tests/sim/cluster/clients/client.h"
+#include "tests/sim/cluster/features/backup.h"
+#include "tests/sim/cluster/features/connector.h"
+#include "tests/sim/cluster/nodes/brokers.h"
+
+namespace godwit::cluster_sim {
+
+class Fleet {
+ public:
+  Fleet(Brokers& brokers, History& history, sim::Trace& trace, Outcome& outcome)
+      : brokers_(brokers), history_(history), trace_(trace), outcome_(outcome) {}
+
+  // Returns false if the verb is not the fleet's. A line for a client that does not exist is void.
+  bool act(const Line& line);
+  void back_up(const Machine& machine, const std::string& client_id);
+  // Adds a clean client that connects only once.
+  SimClient& add_visitor(const std::string& name, Machine& machine);
+  void tick();
+  void node_ends(const Machine& machine);
+  // From now on all clients want to be connected, at one of these places, and wait patiently.
+  void gather(Bits places);
+  // Returns who still waits for what; empty means nobody.
+  [[nodiscard]] std::string look_at_waits() const;
+  // Writes what the connector's target has into the history.
+  void close_books();
+
+  [[nodiscard]] SimClient* find(std::string_view name);
+  [[nodiscard]] std::deque<SimClient>& clients() { return clients_; }
+
+ private:
+  void act(const Line& line, SimClient& client);
+  void attend(SimClient& client);
+  void attend_connector();
+  void attend_backup();
+  // Returns a node that listens, if possible not at the places `but`. Returns null if there is
+  // none.
+  [[nodiscard]] Machine* choose(sim::Chance& chance, Bits but = 0);
+
+  Brokers& brokers_;
+  History& history_;
+  sim::Trace& trace_;
+  Outcome& outcome_;
+  sim::Chance chance_{~history_.plan.seed};
+  std::optional<Bits> gathers_at_;
+  std::deque<SimClient> clients_;
+  std::optional<SimConnector> connector_;
+  std::size_t connector_place_ = 0;
+  bool connector_moves_ = false;
+  std::optional<SimBackup> backup_;
+  Backup begun_backup_;
+};
+
+}  // namespace godwit::cluster_sim

@@ -1,0 +1,141 @@
+// Judges what the broker has refused, and what it should have refused.
+
+#include <fmt/format.h>
+#include <algorithm>
+
+#include "tests/sim/cluster/judge/judge.h"
+
+namespace godwit::cluster_sim {
+
+namespace {
+
+bool has_cause_to_refuse(const History& history, const Message& message, const Attempt& attempt,
+                         Instant until) {
+  const Period period{attempt.sent, until};
+  if ((message.retain && !message.removes && history.plan.line.has("retained")) ||
+      history.feels(Trouble::kFullDisk, period)) {
+    return true;
+  }
+  Bits needed = message.topic == kSharedTopic ? kAll : 0;
+  needed |= message.retain ? bit(history.shard_of(message.topic)) : 0;
+  needed |=
+      history.connector && history.connector->topic == message.topic ? history.connector->shard : 0;
+  for (const Session& session : history.sessions) {
+    // A route lasts until its shard has ended the subscription.
+    const bool has_route = std::ranges::any_of(session.changes, [&](const Change& one) {
+      return one.qos > 0 && one.period.from < until && matches(one.filter, message.topic);
+    });
+    if (has_route && session.client->has("refuses")) {
+      return true;
+    }
+    needed |= has_route ? bit(history.shard_of(session.name())) : 0;
+  }
+  return history.plan.room > 3 &&
+         history.feels(Trouble::kNoLeader, period, bit(attempt.connection->place), needed);
+}
+
+bool has_publish_to_refuse(const History& history, const Connection& connection) {
+  return std::ranges::any_of(history.messages, [&](const Message& message) {
+    const auto attempt = std::ranges::find(message.attempts, &connection, &Attempt::connection);
+    return attempt != message.attempts.end() && message.qos > 0 &&
+           message.taken > connection.ended &&
+           has_cause_to_refuse(history, message, *attempt, connection.ended);
+  });
+}
+
+// A node loses its lease on routes if its retained messages keep a SUBSCRIBE waiting for a second.
+bool has_slow_retained(const History& history, const Connection& connection) {
+  return std::ranges::any_of(history.messages,
+                             [&](const Message& one) {
+                               return one.retain && one.qos > 0 && !one.is_will &&
+                                      one.attempts.front().connection->place == connection.place &&
+                                      one.sent() < connection.ended &&
+                                      one.taken > std::max(one.sent() + std::chrono::seconds(1),
+                                                           connection.ended - kTransit) &&
+                                      one.refused == kNever;
+                             }) &&
+         history.plan.line.has("tight");
+}
+
+// An earlier CONNECT of the client may reach its shard after this one.
+bool may_be_overtaken(const History& history, const Connection& connection) {
+  return std::ranges::any_of(history.connections, [&](const Connection& one) {
+    return one.client == connection.client && one.opened < connection.opened &&
+           one.accepted == kNever &&
+           (one.opened + kTransit > connection.opened ||
+            history.feels(Trouble::kFault, {one.opened, one.opened + kTransit}));
+  });
+}
+
+bool has_cause_to_close(const History& history, const Connection& connection, Outcome& outcome) {
+  using enum mqtt::ReasonCode;
+  const Period period{connection.accepted == kNever ? connection.opened : connection.ended,
+                      connection.ended};
+  const Bits place = bit(connection.place);
+  const auto may_be = [&](mqtt::ReasonCode reason) {
+    return connection.reason.value_or(reason) == reason;
+  };
+  const bool is_unavailable = may_be(kServerBusy) || may_be(kServerUnavailable);
+  // A CONNECT also waits for the client's former node, and for the receivers of its will.
+  const bool has_fault = history.feels(Trouble::kFault | Trouble::kNoLeader, period,
+                                       connection.accepted == kNever ? kAll : place);
+  return (may_be(kServerShuttingDown) && history.feels(Trouble::kEnd, period, place)) ||
+         ((is_unavailable || may_be(kKeepAliveTimeout)) && has_fault) ||
+         (is_unavailable &&
+          (history.plan.line.has("narrow") || has_publish_to_refuse(history, connection))) ||
+         outcome.excuses(Excuse::kSlowRetained,
+                         may_be(kServerBusy) && has_slow_retained(history, connection)) ||
+         outcome.excuses(Excuse::kStaleConnect, (is_unavailable || may_be(kSessionTakenOver)) &&
+                                                    may_be_overtaken(history, connection));
+}
+
+bool has_passed_full_disks(const History& history, const Message& message) {
+  return std::ranges::all_of(message.attempts, [&](const Attempt& attempt) {
+    return std::ranges::any_of(history.troubles, [&](const Trouble& one) {
+      return one.kind == Trouble::kFullDisk && one.places == bit(attempt.connection->place) &&
+             one.period.from < attempt.sent && message.taken < one.period.until;
+    });
+  });
+}
+
+// Each front may add a topic beyond the limit of each thread (ADR 0021). Wills always have a place.
+void judge_retained_limit(const History& history, Outcome& outcome) {
+  const Line& plan = history.plan.line;
+  if (!plan.has("retained") || history.plan.room > 1 || history.limits_lifted != kNever) {
+    return;
+  }
+  const auto kept = std::ranges::count_if(history.sessions.back().arrivals, [](const Arrival& one) {
+    return one.is_retained && !one.topic.starts_with("will/");
+  });
+  const std::size_t threads = plan.number("threads", 1);
+  if (static_cast<std::size_t>(kept) > (plan.number("retained") + threads) * threads) {
+    outcome.find("limit-passed", fmt::format("{} topics are retained", kept));
+  }
+}
+
+}  // namespace
+
+void judge_answers(const History& history, Outcome& outcome) {
+  judge_retained_limit(history, outcome);
+  for (const Message& message : history.messages) {
+    if (message.refused != kNever &&
+        !has_cause_to_refuse(history, message, message.attempts.back(), message.refused)) {
+      outcome.find("refused-without-cause", fmt::format("#{} was refused", message.number));
+    }
+    if (message.taken != kNever && has_passed_full_disks(history, message)) {
+      outcome.find("limit-passed", fmt::format("#{} was accepted on a full disk", message.number));
+    }
+  }
+  for (const Connection& connection : history.connections) {
+    if (connection.is_closed_by_broker && !has_cause_to_close(history, connection, outcome)) {
+      outcome.find(
+          history.plan.line.has("pieces") ? "lease-waits-for-payloads" : "closed-without-cause",
+          fmt::format(
+              "node {} closed {} at {} ms: {}", connection.place, connection.client->word(0),
+              (connection.ended - kBegin) / std::chrono::milliseconds(1),
+              connection.reason ? mqtt::reason_code_name(*connection.reason) : "no reason"));
+    }
+  }
+}
+
+}  // namespace godwit::cluster_sim

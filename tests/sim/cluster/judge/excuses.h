@@ -1,0 +1,93 @@
+// The judge lets a loss, a repeat or a swap pass only for one of these reasons, and counts it. Each
+// quotes the page of docs/ that tells users so, and a test looks the quotations up.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string_view>
+
+namespace godwit::cluster_sim {
+
+// The enumerators are in the order of kExcuses.
+enum class Excuse : std::uint8_t {
+  kSessionEnded,
+  kQueueFull,
+  kExpired,
+  kUncounted,
+  kWillWithoutRoom,
+  kEarlyAnswer,
+  kEarlyAnswerLate,
+  kEarlyAnswerInBackup,
+  kLostAtQos0,
+  kRepeatAtQos1,
+  kBothWays,
+  kRefusalSwaps,
+  kUnacknowledged,
+  kMixedRetain,
+  kLateRetainedAtQos0,
+  kNoCommonOrder,
+  kSubscribeRaces,
+  kRoutesLapse,
+  kPreviousComesBack,
+  kConnectOvertakes,
+  kStaleConnect,
+  kMemberTookIt,
+  kRoutesFollow,
+  kFirstMember,
+  kWillAtStop,
+  kSlowRetained,
+  kNoMajority,
+};
+
+struct Quotation {
+  Excuse excuse;
+  std::string_view page;
+  std::string_view words;
+};
+inline constexpr auto kExcuses = std::to_array<Quotation>({
+    {Excuse::kSessionEnded, "durability.md", "A clean session ends with its connection."},
+    {Excuse::kQueueFull, "durability.md", "drops its oldest message, unless it"},
+    {Excuse::kExpired, "durability.md", "The Message Expiry Interval has passed."},
+    {Excuse::kUncounted, "durability.md", "Counters begin at 0 with each process."},
+    {Excuse::kWillWithoutRoom, "operations/limits.md",
+     "After that they are dropped for all subscribers"},
+    {Excuse::kEarlyAnswer, "durability.md", "a crash may lose the latest messages"},
+    {Excuse::kEarlyAnswerLate, "durability.md",
+     "They may then follow what their publisher has sent at another node meanwhile."},
+    {Excuse::kEarlyAnswerInBackup, "operations/backup.md", "so its last messages may be missing"},
+    {Excuse::kLostAtQos0, "clustering.md", "those in transit are lost when a node or a link fails"},
+    {Excuse::kRepeatAtQos1, "durability.md", "At QoS 1 a message may come twice after a failure"},
+    {Excuse::kBothWays, "durability.md", "a message may come twice, once at QoS 0 and once above"},
+    {Excuse::kRefusalSwaps, "durability.md",
+     "A message that was refused with 0x97 takes the place of its resend"},
+    {Excuse::kUnacknowledged, "durability.md",
+     "may reach *some* subscribers although its publisher never saw the acknowledgement"},
+    {Excuse::kMixedRetain, "clustering.md", "A client mixes RETAIN and plain messages on a topic"},
+    {Excuse::kLateRetainedAtQos0, "clustering.md",
+     "A retained message at QoS 0 reaches it twice, or one "
+     "that it had published before replaces a newer one."},
+    {Excuse::kNoCommonOrder, "clustering.md",
+     "arrive before it is stored, and concurrent publishers have no common order"},
+    {Excuse::kSubscribeRaces, "clustering.md", "That subscriber ends on the older value."},
+    {Excuse::kRoutesLapse, "internals/routes.md",
+     "Only in that case can a subscriber miss a retained message"},
+    {Excuse::kPreviousComesBack, "durability.md",
+     "previous retained message of the topic may come back"},
+    {Excuse::kConnectOvertakes, "operations/threads.md",
+     "A CONNECT may overtake the DISCONNECT that its client has just sent"},
+    {Excuse::kStaleConnect, "clustering.md", "it is disconnected once more"},
+    {Excuse::kMemberTookIt, "durability.md",
+     "A message at QoS 2 ends with the session or the rights "
+     "of the member to which it was sent."},
+    {Excuse::kRoutesFollow, "clustering.md",
+     "Those of the first moment after its CONNACK may miss a client that resumes its session"},
+    {Excuse::kFirstMember, "clustering.md",
+     "Until its SUBACK, a new member may get messages at QoS 0."},
+    {Excuse::kWillAtStop, "clustering.md",
+     "one that reconnects at once may get them a second time"},
+    {Excuse::kSlowRetained, "internals/routes.md",
+     "So the publisher is disconnected unanswered, and resends."},
+    {Excuse::kNoMajority, "clustering.md", "In any other cluster, durable publishing stops."},
+});
+
+}  // namespace godwit::cluster_sim

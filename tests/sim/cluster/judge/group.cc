@@ -1,0 +1,110 @@
+// Judges the one shared group. Its members never unsubscribe.
+
+#include <fmt/format.h>
+#include <algorithm>
+
+#include "tests/sim/cluster/judge/judge.h"
+
+namespace godwit::cluster_sim {
+
+namespace {
+
+class Group {
+ public:
+  Group(const History& history, Outcome& outcome) : history_(history), outcome_(outcome) {
+    for (const Session& session : history.sessions) {
+      if (session.cover(std::string(kSharedTopic), {kBegin}).possible != 0) {
+        members_.push_back({&session, session.client->number("window", UINT16_MAX)});
+      }
+    }
+  }
+
+  void judge(const Message& message) {
+    std::size_t copies = 0;
+    std::size_t exactly_once = 0;
+    Period period{message.sent(), message.sent()};
+    bool is_owed = false;
+    bool is_early = false;  // A member has got it before its SUBACK, which no shard remembers.
+    for (const Member& member : members_) {
+      is_owed = is_owed || (!member.session->client->has("clean") &&
+                            member.session->cover(message, {message.sent()}).floor > 0);
+      for (const Arrival& one : member.session->arrivals) {
+        if (one.message == &message) {
+          ++copies;
+          exactly_once += one.qos == message.qos && one.qos != 1 ? 1 : 0;
+          is_early = is_early || one.qos < std::min(message.qos, 1);
+          period.until = std::max(period.until, one.at);
+        }
+      }
+    }
+    if (copies > 1 &&
+        !outcome_.excuses(
+            Excuse::kRepeatAtQos1,
+            exactly_once <= 1 &&
+                copies <= (message.qos == 1 || is_early ? message.attempts.size() : 1) *
+                              (1 + interruptions(period)))) {
+      outcome_.find("repeated-in-group",
+                    fmt::format("the group got #{} {} times", message.number, copies));
+    }
+    if (copies == 0 && is_owed && message.taken != kNever && !may_be_lost(message)) {
+      outcome_.find("lost-in-group", fmt::format("nobody of the group got #{}", message.number));
+    }
+  }
+
+ private:
+  struct Member {
+    const Session* session = nullptr;
+    std::size_t window = 0;  // It can take so many further messages with it.
+  };
+
+  // Counts the connections of members whose end may have caused a resend in this period.
+  [[nodiscard]] std::size_t interruptions(Period period) const {
+    std::size_t count = 0;
+    for (const Member& member : members_) {
+      for (const Connection* one : member.session->connections) {
+        const bool has_fault = one->ended != kNever && history_.feels(Trouble::kFault, period);
+        count +=
+            period.meets({has_fault ? one->opened : one->ended - kTransit, one->ended}) ? 1U : 0U;
+      }
+    }
+    return count;
+  }
+
+  // MQTT-4.8.2-5
+  bool may_be_lost(const Message& message) {
+    const Bits place = bit(message.attempts.back().connection->place);
+    if (outcome_.excuses(
+            Excuse::kEarlyAnswer,
+            message.is_answered_early() && history_.has(Trouble::kEnd, {message.sent()}, place))) {
+      return true;
+    }
+    for (Member& member : members_) {
+      const Session& session = *member.session;
+      const bool has_ended =
+          session.ended != kNever && session.connections.back()->fenced() > message.sent();
+      if (message.qos == 2 && (session.cover(message, {kBegin}).possible & bit(2)) != 0 &&
+          member.window > 0 && (has_ended || history_.has(Trouble::kRules, {message.sent()}))) {
+        member.window -= has_ended && !session.client->has("v3") ? 1U : 0U;
+        return outcome_.excuses(Excuse::kMemberTookIt);
+      }
+    }
+    return false;
+  }
+
+  const History& history_;
+  Outcome& outcome_;
+  std::vector<Member> members_;
+};
+
+}  // namespace
+
+void judge_group(const History& history, Outcome& outcome) {
+  Group group(history, outcome);
+  for (const Message& message : history.messages) {
+    if (message.topic == kSharedTopic) {
+      group.judge(message);
+    }
+  }
+}
+
+}  // namespace godwit::cluster_sim

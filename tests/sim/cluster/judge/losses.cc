@@ -1,0 +1,258 @@
+// Accounts for every copy that a session, a connector or a backup is owed.
+
+#include <fmt/format.h>
+#include <algorithm>
+
+#include "tests/sim/cluster/judge/judge.h"
+
+namespace godwit::cluster_sim {
+
+namespace {
+
+std::set<const Message*> live_in(const std::vector<Arrival>& arrivals) {
+  std::set<const Message*> all;
+  for (const Arrival& one : arrivals) {
+    if (!one.is_retained && one.message != nullptr && one.topic == one.message->topic) {
+      all.insert(one.message);
+    }
+  }
+  return all;
+}
+
+class Losses {
+ public:
+  Losses(const History& history, Outcome& outcome) : history_(history), outcome_(outcome) {}
+
+  void judge() {
+    std::vector<std::pair<const Session*, const Message*>> missing;
+    for (const Session& session : history_.sessions) {
+      const std::set<const Message*> got = live_in(session.arrivals);
+      for (const Message& message : history_.messages) {
+        if (!got.contains(&message) && !message.removes && message.topic != kSharedTopic &&
+            !session.changes.empty()) {
+          missing.emplace_back(&session, &message);
+        }
+      }
+      for (const Backup& backup : history_.backups) {
+        if (backup.client == session.name()) {
+          judge_backup(backup, session);
+        }
+      }
+    }
+    // A copy that has a second explanation takes its count last.
+    Instant last_end = kBegin;
+    for (const Trouble& one : history_.troubles) {
+      last_end = one.kind == Trouble::kEnd ? std::max(last_end, one.period.until) : last_end;
+    }
+    std::stable_partition(missing.begin(), missing.end(),
+                          [](const auto& one) { return !one.first->drops(); });
+    std::stable_partition(missing.begin(), missing.end(),
+                          [&](const auto& one) { return one.second->sent() > last_end; });
+    for (const auto& [session, message] : missing) {
+      explain(*session, *message);
+    }
+    if (history_.connector) {
+      judge_connector(*history_.connector);
+    }
+  }
+
+ private:
+  // Returns the period in which the message is matched, or nothing if nobody was promised it.
+  [[nodiscard]] std::optional<Period> promise_of(const Message& message) const {
+    const Connection& connection = *message.attempts.front().connection;
+    if (!message.is_will) {
+      Period period{message.sent(), message.completed};
+      if (message.is_answered_early()) {
+        period.until = later(period.until, 5 * kTransit);  // Its lane may have a backlog.
+        period.until = history_.feels(Trouble::kFault, period) ? kNever : period.until;
+      }
+      return std::min(message.taken, message.completed) == kNever ? std::nullopt
+                                                                  : std::optional(period);
+    }
+    if (connection.accepted == kNever || connection.ended == kNever || connection.said_goodbye) {
+      return std::nullopt;
+    }
+    const Instant due =
+        connection.ended + std::chrono::seconds(message.client().number("will_delay"));
+    const bool is_calm = !history_.feels(Trouble::kFault, {connection.ended, due + kTransit});
+    const bool is_back = connection.next != nullptr && connection.next->opened < due + kTransit;
+    if (due > connection.ended && !message.client().has("clean") && (is_back || !is_calm)) {
+      return std::nullopt;  // MQTT-3.1.3-9
+    }
+    return Period{is_calm ? connection.ended - kTransit : connection.opened, connection.fenced()};
+  }
+
+  void explain(const Session& session, const Message& message) {
+    const auto period = promise_of(message);
+    const int floor = period ? session.cover(message, *period).floor : kNoQos;
+    if (floor == kNoQos || period->from > session.ended) {
+      return;
+    }
+    const bool is_direct = std::min(floor, message.qos) == 0;
+    if (is_direct ? may_miss_direct(session, message, *period)
+                  : may_miss_stored(session, message, *period)) {
+      return;
+    }
+    outcome_.find(is_direct ? "lost-at-qos-0" : "lost",
+                  fmt::format("{} never got {}#{} of {} on {}", session.name(),
+                              message.is_will ? "the will " : "", message.number,
+                              message.client().word(0), message.topic));
+  }
+
+  bool may_miss_direct(const Session& session, const Message& message, Period period) {
+    period.until = later(period.until, kTransit);
+    const auto connection = std::ranges::find_if(session.connections, [&](const Connection* one) {
+      return one->accepted < period.from && one->ended >= period.until;
+    });
+    const Cover cover = session.cover(message, period);
+    if (connection == session.connections.end() || cover.floor == kNoQos) {
+      return true;  // QoS 0 is for connected subscribers.
+    }
+    Bits path = bit((*connection)->place);
+    for (const Attempt& attempt : message.attempts) {
+      path |= bit(attempt.connection->place);
+    }
+    const bool may_be_stored = message.qos > 0 && cover.changes_way();
+    const bool has_just_come =
+        path != bit((*connection)->place) &&
+        (*connection)->accepted + 8 * history_.plan.tick > period.from &&
+        session.cover(message, {(*connection)->opened, period.until}).floor != kNoQos;
+    if (outcome_.excuses(Excuse::kRoutesFollow, has_just_come)) {
+      return true;
+    }
+    path = may_be_stored || message.is_will ? kAll : path;
+    return outcome_.excuses(Excuse::kLostAtQos0,
+                            history_.feels(Trouble::kFault | Trouble::kNoLeader, period, path)) ||
+           (may_be_stored && may_miss_stored(session, message, {period.from}));
+  }
+
+  bool may_miss_stored(const Session& session, const Message& message, Period period) {
+    if (is_lost_with_its_process(message, period) ||
+        outcome_.excuses(
+            Excuse::kWillWithoutRoom,
+            message.is_will && history_.feels(Trouble::kFullDisk, period) &&
+                has_refusing_receiver(message) &&
+                (!counted_wills_.insert(&message).second || take_count("queue_full")))) {
+      return true;
+    }
+    if (session.client->has("letters") && session.ended == kNever && reads_letters(message)) {
+      // A message that expires on its way to the session is only counted.
+      if (const bool is_letter =
+              has_letter(message, "queue_full") || has_letter(message, "expired");
+          is_letter || !message.expires) {
+        return is_letter;
+      }
+    }
+    if (session.ended != kNever && !is_passed(session, message)) {
+      // A paused client learns late that its session has ended. No copy is made after that end.
+      const bool is_stored_in_time = period.until < session.ended - kTransit &&
+                                     !history_.has(Trouble::kNoLeader | Trouble::kDelay,
+                                                   {period.from - kTransit, session.ended},
+                                                   bit(session.connections.back()->place));
+      return outcome_.excuses(Excuse::kSessionEnded, !is_stored_in_time || session.drops() ||
+                                                         message.expires ||
+                                                         take_count("session_ended")) ||
+             may_be_uncounted(period);
+    }
+    return outcome_.excuses(Excuse::kExpired, message.expires && take_count("expired")) ||
+           outcome_.excuses(Excuse::kQueueFull, session.drops() && take_count("queue_full")) ||
+           ((message.expires || session.drops()) && may_be_uncounted(period));
+  }
+
+  [[nodiscard]] bool has_refusing_receiver(const Message& message) const {
+    return std::ranges::any_of(history_.sessions, [&](const Session& one) {
+      return one.client->has("refuses") && one.cover(message.topic, {kBegin}).possible != 0;
+    });
+  }
+
+  bool may_be_uncounted(Period period) {
+    return outcome_.excuses(Excuse::kUncounted, history_.has(Trouble::kEnd, {period.from}));
+  }
+
+  bool is_lost_with_its_process(const Message& message, Period period) {
+    return outcome_.excuses(
+        Excuse::kEarlyAnswer,
+        message.is_answered_early() &&
+            history_.has(Trouble::kEnd, period, bit(message.attempts.back().connection->place)));
+  }
+
+  bool take_count(const std::string& reason) {
+    std::size_t& left = unused_counts_[reason];
+    return left > 0 && left-- > 0;
+  }
+
+  // Returns whether the session has got a later message that had to follow this one.
+  [[nodiscard]] static bool is_passed(const Session& session, const Message& message) {
+    return !message.is_will && std::ranges::any_of(session.arrivals, [&](const Arrival& one) {
+      const Message* other = one.message;
+      return other != nullptr && !one.is_retained && one.qos > 0 && !other->is_will &&
+             other->topic == message.topic && other->qos == message.qos &&
+             other->attempts.front().connection == message.attempts.back().connection &&
+             other->sent() > message.attempts.back().sent;
+    });
+  }
+
+  [[nodiscard]] bool reads_letters(const Message& message) const {
+    return std::ranges::any_of(history_.sessions, [&](const Session& one) {
+      return one.cover(std::string(kLetterTopics), {message.sent()}).floor > 0;
+    });
+  }
+
+  bool has_letter(const Message& message, std::string_view reason) {
+    const std::string topic = fmt::format("{}{}/{}", kLetterTopics, reason, message.topic);
+    const bool has_come = std::ranges::any_of(history_.sessions, [&](const Session& session) {
+      return std::ranges::any_of(session.arrivals, [&](const Arrival& one) {
+        return one.message == &message && one.topic == topic;
+      });
+    });
+    outcome_.counts["judged dead letters"] += has_come ? 1 : 0;
+    return has_come;
+  }
+
+  void judge_connector(const Connector& connector) {
+    for (const Message& message : history_.messages) {
+      if (message.topic != connector.topic || message.taken == kNever ||
+          message.sent() < connector.subscribed || !reads_letters(message)) {
+        continue;
+      }
+      ++outcome_.counts["judged messages of connectors"];
+      if (!connector.stored.contains(message.payload()) && !has_letter(message, "rejected") &&
+          !is_lost_with_its_process(message, *promise_of(message))) {
+        outcome_.find("lost-by-connector", fmt::format("the target never got #{}", message.number));
+      }
+    }
+  }
+
+  void judge_backup(const Backup& backup, const Session& session) {
+    ++outcome_.counts["judged backups"];
+    std::vector<Arrival> all = backup.arrivals;
+    std::ranges::copy_if(session.arrivals, std::back_inserter(all),
+                         [&](const Arrival& one) { return one.connection->opened < backup.began; });
+    const std::set<const Message*> got = live_in(all);
+    for (const Message& message : history_.messages) {
+      if (message.taken < backup.began && !message.expires && !got.contains(&message) &&
+          session.cover(message, {message.sent()}).floor > 0 &&
+          !outcome_.excuses(
+              Excuse::kEarlyAnswerInBackup,
+              message.is_answered_early() && promise_of(message)->until > backup.began)) {
+        outcome_.find("lost-by-backup", fmt::format("the backup lacks #{}", message.number));
+      }
+      if (message.qos == 2 &&
+          std::ranges::count(backup.arrivals, &message, &Arrival::message) > 1) {
+        outcome_.find("repeated-by-backup",
+                      fmt::format("the backup has #{} twice", message.number));
+      }
+    }
+  }
+
+  const History& history_;
+  Outcome& outcome_;
+  std::set<const Message*> counted_wills_;  // A will without room counts once for all subscribers.
+  std::map<std::string, std::size_t> unused_counts_ = history_.dropped;
+};
+
+}  // namespace
+
+void judge_losses(const History& history, Outcome& outcome) { Losses(history, outcome).judge(); }
+
+}  // namespace godwit::cluster_sim

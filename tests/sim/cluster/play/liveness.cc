@@ -1,0 +1,156 @@
+#include "tests/sim/cluster/play/liveness.h"
+
+#include <algorithm>
+#include <bit>
+
+#include "tests/sim/cluster/invariants/rest.h"
+
+namespace godwit::cluster_sim {
+
+namespace {
+
+constexpr Duration kLeasesEnd = std::chrono::seconds(6);
+constexpr Duration kServiceMax = std::chrono::seconds(10);
+
+class Outage {
+ public:
+  explicit Outage(Stage& stage) : stage_(stage) {
+    for (const Machine& one : stage.brokers) {
+      places_ |= one.is_wanted && one.down + one.frozen + one.isolated + one.hangs + one.full == 0
+                     ? bit(one.place)
+                     : 0;
+    }
+  }
+
+  void check() {
+    stage_.fleet.gather(places_);
+    stage_.pass(kLeasesEnd);
+    find_lost_shards();
+    const bool may_serve = std::popcount(places_) >= 3 && history_.ordered_since != kNever &&
+                           std::popcount(lost_) < history_.plan.shards;
+    if (stage_.outcome.excuses(Excuse::kNoMajority, lost_ != 0 && !may_serve)) {
+      return;
+    }
+    ++stage_.outcome.counts[lost_ == 0 ? "judged lasting faults" : "judged lost shards"];
+    if (!await("survivor-is-unready", [&] { return look_at_nodes(); })) {
+      return;
+    }
+    Machine& machine = stage_.brokers.at(static_cast<std::size_t>(std::countr_zero(places_)));
+    const std::string topic = healthy_name("probe/");
+    SimClient& visitor = stage_.fleet.add_visitor(healthy_name("visitor-"), machine);
+    visitor.order(Line{0, "publish", {"", topic}}.with("qos").with("retain"));
+    visitor.order(Line{0, "subscribe", {"", topic}}.with("qos"));
+    for (SimClient& client : stage_.fleet.clients()) {
+      client.order(Line{0, "publish", {"", "t/1"}}.with("qos"));
+    }
+    await("connect-waits-for-lost-shard", [&] { return look_at_clients(false); });
+    await("request-waits-for-lost-shard", [&] { return look_at_clients(true); });
+    await("read-waits-for-lost-shard", [&] {
+      const auto written = std::ranges::find(history_.messages, topic, &Message::topic);
+      const bool is_owed = visitor.is_served() && written->completed != kNever;
+      return is_owed && visitor.session()->arrivals.empty()
+                 ? "the retained message of a healthy shard does not come"
+                 : "";
+    });
+  }
+
+ private:
+  void find_lost_shards() {
+    for (std::uint16_t shard = 0; shard < history_.plan.shards; ++shard) {
+      const raft::GroupId group = shard_server::group_of(ShardId(shard));
+      const Machine* leader = stage_.brokers.leader_of(group);
+      const bool is_led = leader != nullptr && (places_ & bit(leader->place)) != 0;
+      const bool lacks_voters = std::ranges::any_of(stage_.brokers, [&](const Machine& one) {
+        const raft::Raft* core = (places_ & bit(one.place)) != 0 && one.runs()
+                                     ? one.shards().driver().find(group)
+                                     : nullptr;
+        return core != nullptr && lacks_two_voters(core->configuration());
+      });
+      lost_ |= !is_led && lacks_voters ? bit(shard) : 0;
+    }
+  }
+
+  // During a change, the voters of both halves count.
+  [[nodiscard]] bool lacks_two_voters(const raft::Configuration& configuration) const {
+    return std::ranges::count_if(configuration.members(), [&](const raft::Member& member) {
+             return configuration.is_voter(member.replica) &&
+                    std::ranges::none_of(stage_.brokers, [&](const Machine& one) {
+                      return (places_ & bit(one.place)) != 0 && one.takes_part() &&
+                             one.record().node == member.node;
+                    });
+           }) > 1;
+  }
+
+  [[nodiscard]] bool is_healthy(std::string_view name) const {
+    return (lost_ & bit(history_.shard_of(name))) == 0;
+  }
+  [[nodiscard]] std::string healthy_name(std::string name) const {
+    while (!is_healthy(name)) {
+      name += "x";
+    }
+    return name;
+  }
+
+  // The kind applies if a shard is lost.
+  bool await(const char* kind, const Stage::Look& look) {
+    const std::string wrong = stage_.await(began_ + kLeasesEnd + kServiceMax - history_.now, look);
+    stage_.outcome.find(lost_ == 0 ? "stalls-with-majorities" : kind, wrong);
+    return wrong.empty();
+  }
+
+  std::string look_at_nodes() {
+    for (const Machine& one : stage_.brokers) {
+      if ((places_ & bit(one.place)) != 0 && !one.is_ready()) {
+        return fmt::format("node {} is not ready", one.place);
+      }
+    }
+    return {};
+  }
+
+  // A 3.x client is refused by being closed, so it may never be idle.
+  [[nodiscard]] bool was_closed(const SimClient& client) const {
+    return std::ranges::any_of(history_.connections, [&](const Connection& one) {
+      return one.client == &client.line() && one.is_closed_by_broker &&
+             one.accepted > began_ + kLeasesEnd && one.accepted != kNever;
+    });
+  }
+
+  [[nodiscard]] bool works_off_backlog(const SimClient& client) const {
+    return history_.now >= began_ + kLeasesEnd + kServiceMax &&
+           std::ranges::any_of(history_.messages, [&](const Message& one) {
+             return &one.client() == &client.line() && one.taken != kNever &&
+                    one.taken + 3 * kTransit > history_.now;
+           });
+  }
+
+  std::string look_at_clients(bool are_online) {
+    for (const SimClient& client : stage_.fleet.clients()) {
+      if (!is_healthy(client.name()) || client.online() != are_online || was_closed(client) ||
+          works_off_backlog(client) || (client.line().has("once") && !client.connected())) {
+        continue;
+      }
+      if (!client.is_served()) {
+        return client.name() + (are_online ? " waits for answers" : " is not accepted");
+      }
+      // A long queue may take its time, as long as it moves.
+      const bool moves = history_.now < client.active_at() + kTransit;
+      if (std::string queue = look_at_queue(stage_.brokers, history_, client.name());
+          !queue.empty() && !moves) {
+        return queue;
+      }
+    }
+    return {};
+  }
+
+  Stage& stage_;
+  const History& history_ = stage_.history;
+  const Instant began_ = history_.now;
+  Bits places_ = 0;  // These nodes have no fault.
+  Bits lost_ = 0;    // These shards have no majority among them.
+};
+
+}  // namespace
+
+void check_liveness(Stage& stage) { Outage(stage).check(); }
+
+}  // namespace godwit::cluster_sim
