@@ -17,6 +17,20 @@ constexpr std::size_t kQueueSliceBytes = std::size_t{64} << 10U;
 // and its topics are read again.
 constexpr std::size_t kPositionsMax = 4;
 
+// A deferred Subscribe (P-26) reaches the shard after the batch, and must not undo its progress.
+void note_progress(const records::RetainedBatch& batch, records::Command& deferred) {
+  auto* subscribe = std::get_if<records::Subscribe>(&deferred);
+  if (subscribe == nullptr || (!batch.last && batch.read.empty())) {
+    return;
+  }
+  for (auto& [filter, options] : subscribe->subscriptions) {
+    if (filter == batch.filter) {
+      options.retained_pending = !batch.last;
+      options.retained_read = batch.read;
+    }
+  }
+}
+
 }  // namespace
 
 std::uint64_t Retained::resume(SessionSlot& slot, mqtt::TopicFilter filter, const Reader& reader,
@@ -131,6 +145,9 @@ void Retained::hand_to_shard(std::uint64_t number, Read& read, SessionSlot& slot
 void Retained::request_batch(SessionSlot& slot, records::RetainedBatch batch) {
   batch.by = slot.in_shard->by;
   batch.number = ++slot.in_shard->retained_batches;
+  if (slot.in_shard->deferred != nullptr) {
+    note_progress(batch, slot.in_shard->deferred->command);
+  }
   link_->request(slot.in_shard->shard, std::move(batch),
                  {ShardWaiter::Kind::kRetained, number_of(slot)});
 }
