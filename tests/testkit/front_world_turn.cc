@@ -115,7 +115,7 @@ void FrontWorld::go_on(std::size_t thread) {
   }
   shards_->take(its.front->shard_mail());
   settle();
-  its.is_stalled = false;
+  its.is_stalled = its.will_stall = false;
 }
 
 void FrontWorld::take_mail(Thread& thread, front::Turn& turn) {

@@ -55,14 +55,10 @@ bool rests_spread(ShardServer& server) {
 
 ServerCluster::ServerCluster(std::uint64_t seed, const ServerLimits& limits, Hear hear,
                              std::uint8_t serial, std::size_t places)
-    : ServerCluster(seed, limits, std::move(hear), Disk{.serial = serial}, places) {}
-
-ServerCluster::ServerCluster(std::uint64_t seed, const ServerLimits& limits, Hear hear,
-                             const Disk& disk, std::size_t places)
     : limits_(limits),
       places_(places),
       hear_(std::move(hear)),
-      last_serial_(disk.serial),
+      last_serial_(serial),
       network_(
           seed, [this](std::size_t node) { return runs(node) ? &server(node) : nullptr; }, places) {
   std::vector<NodeId> members;
@@ -70,10 +66,9 @@ ServerCluster::ServerCluster(std::uint64_t seed, const ServerLimits& limits, Hea
     members.emplace_back(node + 1);
   }
   for (std::size_t node = 0; node < places_; ++node) {
-    disks_[node] = disk;
     disks_[node].node = node_at(node);
     disks_[node].members = members;
-    disks_[node].serial = node < kNodes ? disk.serial : ++last_serial_;
+    disks_[node].serial = node < kNodes ? serial : ++last_serial_;
     if (node < kNodes) {
       start(node);
     }
@@ -252,8 +247,6 @@ void ServerCluster::turn(std::size_t node) {
   if (kit.server().members().membership().record().is_replaced() ||
       (ends_by_[node] && (kit.may_end() || now_ >= *ends_by_[node]))) {
     crash(node, 0);
-  } else if (before_creation_ && !hangs_[node] && kit.creation() != nullptr) {
-    before_creation_(node);
   }
   if (runs(node) && !hangs_[node]) {
     kit.cycle();

@@ -25,9 +25,6 @@ class ServerCluster {
   // `places`, the functions that speak of all nodes mean the storage nodes that run.
   ServerCluster(std::uint64_t seed, const ServerLimits& limits, Hear hear, std::uint8_t serial = 1,
                 std::size_t places = kNodes);
-  // Each place gets a copy of `disk`, which is empty. There are at most kAddresses places.
-  ServerCluster(std::uint64_t seed, const ServerLimits& limits, Hear hear, const Disk& disk,
-                std::size_t places);
 
   // Every node takes what has arrived, has its turn, and writes; then time passes.
   void round();
@@ -40,7 +37,6 @@ class ServerCluster {
   // Asks the node to stop. It ends when it is idle or at its deadline, as does one that has
   // retired.
   void stop(std::size_t node);
-  [[nodiscard]] bool stops(std::size_t node) const { return runs(node) && ends_by_[node]; }
   // The node does not run afterwards if it has refused its disk. It also ends when it is replaced.
   void start(std::size_t node);
   // Makes a place from kNodes on that of an edge node, and starts it. It needs kNewestLevel.
@@ -57,10 +53,6 @@ class ServerCluster {
   // Makes the node's disk hang: writes neither complete nor fail.
   void hang_disk(std::size_t node, bool hangs) { hangs_[node] = hangs; }
   void set_faults(const NetworkFaults& faults) { network_.set_faults(faults); }
-  // The hook runs before a node writes a change of its record. It may crash that node.
-  void before_creation(std::function<void(std::size_t node)> hook) {
-    before_creation_ = std::move(hook);
-  }
   [[nodiscard]] ServerNetwork& network() { return network_; }
 
   [[nodiscard]] Instant now() const { return now_; }
@@ -100,7 +92,6 @@ class ServerCluster {
   const ServerLimits limits_;
   const std::size_t places_;
   Hear hear_;
-  std::function<void(std::size_t node)> before_creation_;
   Instant now_{std::chrono::hours(1)};
   std::array<Disk, kAddresses> disks_;
   std::array<std::uint8_t, kAddresses> lives_{};

@@ -13,8 +13,9 @@ namespace godwit::shard_server {
 // The conditions that must hold, after a command is applied, before its requester gets Done.
 struct Goal {
   // A batch of retained messages is done when this session's queue is empty again, so that the
-  // reader of those messages is no faster than the client.
-  std::optional<records::SessionNumber> fills;
+  // reader of those messages is no faster than the client. It is also done when its connection
+  // ends.
+  std::optional<records::Owned> fills;
   // A PUBREL or QoS 2 PUBLISH from a shard client is done when the shard has answered it, because a
   // shard client resends only requests that are not done.
   struct Exchange {

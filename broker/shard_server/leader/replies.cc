@@ -21,7 +21,7 @@ Goal goal_of(const records::Command& command, NodeId asker) {
     }
   }
   if (const auto* batch = std::get_if<records::RetainedBatch>(&command)) {
-    goal.fills = batch->by.session;
+    goal.fills = batch->by;
   }
   if (const auto* release = std::get_if<records::Qos2Release>(&command);
       release != nullptr && asker != NodeId()) {

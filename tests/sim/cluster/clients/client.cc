@@ -182,7 +182,7 @@ bool SimClient::publish(const Order& order) {
                   .topic = line.word(1),
                   .qos = static_cast<int>(line.number("qos")),
                   .retain = line.has("retain") || (line.has("mixed") && order.left % 4 < 2),
-                  .expires = line.has("expiry") && !line_.has("v3"),
+
                   .filler = line.number("size"),
                   .attempts = {{connection_, history_.stamp()}}};
   message.removes = message.retain && line.has("empty");
@@ -191,7 +191,8 @@ bool SimClient::publish(const Order& order) {
                                    .payload = as_bytes(payload),
                                    .qos = static_cast<mqtt::Qos>(message.qos),
                                    .retain = message.retain};
-  if (message.expires) {
+  if (line.has("expiry") && !line_.has("v3")) {
+    message.expires = std::chrono::seconds(line.number("expiry"));
     outgoing.message_expiry_interval = static_cast<std::uint32_t>(line.number("expiry"));
   }
   const auto id = client_.publish(outgoing, history_.now);

@@ -86,11 +86,11 @@ class Arrivals {
     // MQTT-3.1.2-10
     const Period leaving{its.ended, its.goodbye_heard + kTransit};
     const bool is_overtaken = its.next != nullptr && its.next->ended < leaving.until;
-    if (!outcome_.excuses(
-            Excuse::kConnectOvertakes,
-            is_overtaken ||
-                history_.feels(Trouble::kFault | Trouble::kNoLeader, leaving, bit(its.place),
-                               bit(history_.shard_of(its.client->word(0)))))) {
+    if (!outcome_.excuses(Excuse::kConnectOvertakes, is_overtaken) &&
+        !outcome_.excuses(
+            Excuse::kGoodbyeLost,
+            history_.feels(Trouble::kFault | Trouble::kNoLeader, leaving, bit(its.place),
+                           bit(history_.shard_of(its.client->word(0)))))) {
       find("will-after-disconnect", arrival, "although its client had sent DISCONNECT");
     }
   }

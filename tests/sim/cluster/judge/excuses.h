@@ -26,7 +26,6 @@ enum class Excuse : std::uint8_t {
   kMixedRetain,
   kLateRetainedAtQos0,
   kNoCommonOrder,
-  kSubscribeRaces,
   kRoutesLapse,
   kPreviousComesBack,
   kConnectOvertakes,
@@ -36,6 +35,8 @@ enum class Excuse : std::uint8_t {
   kFirstMember,
   kWillAtStop,
   kSlowRetained,
+  kGoodbyeLost,
+  kOnlyConnected,
   kNoMajority,
 };
 
@@ -68,7 +69,6 @@ inline constexpr auto kExcuses = std::to_array<Quotation>({
      "that it had published before replaces a newer one."},
     {Excuse::kNoCommonOrder, "clustering.md",
      "arrive before it is stored, and concurrent publishers have no common order"},
-    {Excuse::kSubscribeRaces, "clustering.md", "That subscriber ends on the older value."},
     {Excuse::kRoutesLapse, "internals/routes.md",
      "Only in that case can a subscriber miss a retained message"},
     {Excuse::kPreviousComesBack, "durability.md",
@@ -87,6 +87,9 @@ inline constexpr auto kExcuses = std::to_array<Quotation>({
      "one that reconnects at once may get them a second time"},
     {Excuse::kSlowRetained, "internals/routes.md",
      "So the publisher is disconnected unanswered, and resends."},
+    {Excuse::kGoodbyeLost, "durability.md",
+     "If the node loses its lease or stops before that, the will is published"},
+    {Excuse::kOnlyConnected, "durability.md", "messages go to connected clients only"},
     {Excuse::kNoMajority, "clustering.md", "In any other cluster, durable publishing stops."},
 });
 

@@ -70,12 +70,18 @@ class Group {
     return count;
   }
 
+  [[nodiscard]] bool may_lose_rights(const Session& member, const Message& message) const {
+    return std::ranges::any_of(member.connections, [&](const Connection* one) {
+      return one->fenced() > message.sent() &&
+             history_.has(Trouble::kRules, {one->opened, one->fenced()}, bit(one->place),
+                          bit(history_.shard_of(member.name())));
+    });
+  }
+
   // MQTT-4.8.2-5
   bool may_be_lost(const Message& message) {
-    const Bits place = bit(message.attempts.back().connection->place);
-    if (outcome_.excuses(
-            Excuse::kEarlyAnswer,
-            message.is_answered_early() && history_.has(Trouble::kEnd, {message.sent()}, place))) {
+    if (outcome_.excuses(Excuse::kEarlyAnswer,
+                         history_.may_end_with_process(message, {message.sent()}))) {
       return true;
     }
     for (Member& member : members_) {
@@ -83,7 +89,7 @@ class Group {
       const bool has_ended =
           session.ended != kNever && session.connections.back()->fenced() > message.sent();
       if (message.qos == 2 && (session.cover(message, {kBegin}).possible & bit(2)) != 0 &&
-          member.window > 0 && (has_ended || history_.has(Trouble::kRules, {message.sent()}))) {
+          member.window > 0 && (has_ended || may_lose_rights(session, message))) {
         member.window -= has_ended && !session.client->has("v3") ? 1U : 0U;
         return outcome_.excuses(Excuse::kMemberTookIt);
       }

@@ -63,6 +63,18 @@ bool History::has(unsigned kinds, Period period, Bits places, Bits shards) const
   });
 }
 
+// A stop does not wait for a shard that has no majority.
+bool History::may_end_with_process(const Message& message, Period period) const {
+  const Bits place = bit(message.attempts.back().connection->place);
+  return message.is_answered_early() && std::ranges::any_of(troubles, [&](const Trouble& one) {
+           const Period stop{message.sent(), one.period.until};
+           return one.places == place && one.period.meets(period) &&
+                  (one.kind == Trouble::kCrash ||
+                   (one.kind == Trouble::kEnd &&
+                    (has(Trouble::kDelay, stop) || has(Trouble::kEnd, stop, ~place))));
+         });
+}
+
 std::size_t History::shard_of(std::string_view name) const {
   return session::hash_of(plan.placement_key(), TenantId(), name) % plan.shards;
 }

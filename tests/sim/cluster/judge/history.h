@@ -45,8 +45,9 @@ struct Trouble {
     kDelay = 2,  // A fault of a link, a clock or a disk, or a frozen process.
     kFullDisk = 4,
     kNoLeader = 8,  // The place has no clear link to a working leader of the shards.
-    kRules = 16,    // The rules keep a member from the messages of its group.
+    kRules = 16,    // The place's rules keep a member in the shard from its group's messages.
     kRefusal = 32,  // The node has counted a refused publish.
+    kCrash = 64,    // A process has ended without a stop, or its stop has run out of time.
     kFault = kEnd | kDelay,
   };
   Kind kind = kDelay;
@@ -90,7 +91,7 @@ struct Message {
   int qos = 0;
   bool retain = false;
   bool removes = false;  // It has no payload, and so no number.
-  bool expires = false;
+  std::optional<std::chrono::seconds> expires = {};
   bool is_will = false;  // Its one attempt is the CONNECT.
   std::size_t filler = 0;
   std::vector<Attempt> attempts = {};
@@ -173,6 +174,8 @@ struct History {
     return has(kinds, {period.from > rested ? std::max(from, rested) : from, period.until}, places,
                shards);
   }
+  // Returns whether the message had an early PUBACK from a process that may have ended with it.
+  [[nodiscard]] bool may_end_with_process(const Message& message, Period period) const;
   [[nodiscard]] std::size_t shard_of(std::string_view name) const;
   // Returns null unless a message has exactly this payload.
   [[nodiscard]] const Message* message_with(ByteView payload) const;

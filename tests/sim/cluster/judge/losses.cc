@@ -29,7 +29,7 @@ class Losses {
       const std::set<const Message*> got = live_in(session.arrivals);
       for (const Message& message : history_.messages) {
         if (!got.contains(&message) && !message.removes && message.topic != kSharedTopic &&
-            !session.changes.empty()) {
+            session.cover(message, {message.sent()}).possible != 0) {
           missing.emplace_back(&session, &message);
         }
       }
@@ -40,14 +40,11 @@ class Losses {
       }
     }
     // A copy that has a second explanation takes its count last.
-    Instant last_end = kBegin;
-    for (const Trouble& one : history_.troubles) {
-      last_end = one.kind == Trouble::kEnd ? std::max(last_end, one.period.until) : last_end;
-    }
     std::stable_partition(missing.begin(), missing.end(),
                           [](const auto& one) { return !one.first->drops(); });
-    std::stable_partition(missing.begin(), missing.end(),
-                          [&](const auto& one) { return one.second->sent() > last_end; });
+    std::stable_partition(missing.begin(), missing.end(), [&](const auto& one) {
+      return !may_lose_count(*one.first, *one.second);
+    });
     for (const auto& [session, message] : missing) {
       explain(*session, *message);
     }
@@ -143,7 +140,8 @@ class Losses {
         return is_letter;
       }
     }
-    if (session.ended != kNever && !is_passed(session, message)) {
+    const Instant passed = passed_at(session, message);
+    if (session.ended != kNever && passed == kNever) {
       // A paused client learns late that its session has ended. No copy is made after that end.
       const bool is_stored_in_time = period.until < session.ended - kTransit &&
                                      !history_.has(Trouble::kNoLeader | Trouble::kDelay,
@@ -152,11 +150,16 @@ class Losses {
       return outcome_.excuses(Excuse::kSessionEnded, !is_stored_in_time || session.drops() ||
                                                          message.expires ||
                                                          take_count("session_ended")) ||
-             may_be_uncounted(period);
+             outcome_.excuses(Excuse::kUncounted, may_lose_count(session, message));
     }
-    return outcome_.excuses(Excuse::kExpired, message.expires && take_count("expired")) ||
+    // The quarter allows for a fast clock. After a restart, a shard follows the wall clock (P-14).
+    const bool may_expire =
+        message.expires && (passed > message.sent() + Duration(*message.expires) * 3 / 4 ||
+                            may_lose_count(session, message));
+    return outcome_.excuses(Excuse::kExpired, may_expire && take_count("expired")) ||
            outcome_.excuses(Excuse::kQueueFull, session.drops() && take_count("queue_full")) ||
-           ((message.expires || session.drops()) && may_be_uncounted(period));
+           ((may_expire || session.drops()) &&
+            outcome_.excuses(Excuse::kUncounted, may_lose_count(session, message)));
   }
 
   [[nodiscard]] bool has_refusing_receiver(const Message& message) const {
@@ -165,15 +168,13 @@ class Losses {
     });
   }
 
-  bool may_be_uncounted(Period period) {
-    return outcome_.excuses(Excuse::kUncounted, history_.has(Trouble::kEnd, {period.from}));
+  // A leader may end between the commit of a drop and its count.
+  [[nodiscard]] bool may_lose_count(const Session& session, const Message& message) const {
+    return history_.has(Trouble::kEnd, {message.sent(), passed_at(session, message)});
   }
 
   bool is_lost_with_its_process(const Message& message, Period period) {
-    return outcome_.excuses(
-        Excuse::kEarlyAnswer,
-        message.is_answered_early() &&
-            history_.has(Trouble::kEnd, period, bit(message.attempts.back().connection->place)));
+    return outcome_.excuses(Excuse::kEarlyAnswer, history_.may_end_with_process(message, period));
   }
 
   bool take_count(const std::string& reason) {
@@ -181,15 +182,16 @@ class Losses {
     return left > 0 && left-- > 0;
   }
 
-  // Returns whether the session has got a later message that had to follow this one.
-  [[nodiscard]] static bool is_passed(const Session& session, const Message& message) {
-    return !message.is_will && std::ranges::any_of(session.arrivals, [&](const Arrival& one) {
+  // Returns when the session has got a later message that had to follow this one.
+  [[nodiscard]] static Instant passed_at(const Session& session, const Message& message) {
+    const auto found = std::ranges::find_if(session.arrivals, [&](const Arrival& one) {
       const Message* other = one.message;
       return other != nullptr && !one.is_retained && one.qos > 0 && !other->is_will &&
              other->topic == message.topic && other->qos == message.qos &&
              other->attempts.front().connection == message.attempts.back().connection &&
              other->sent() > message.attempts.back().sent;
     });
+    return message.is_will || found == session.arrivals.end() ? kNever : found->at;
   }
 
   [[nodiscard]] bool reads_letters(const Message& message) const {

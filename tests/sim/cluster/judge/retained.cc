@@ -109,9 +109,22 @@ class RetainedTopic {
       }
     }
     const Change* lasting = lasting_subscription(session);
-    if (!has_any && lasting != nullptr) {
+    if (!has_any && lasting != nullptr && !may_be_cut_off(session, *lasting)) {
       reads_.push_back({session.name(), nullptr, {lasting->period.from}});
     }
+  }
+
+  // A value at QoS 0 is not sent again if the connection ends before the client has read it.
+  bool may_be_cut_off(const Session& session, const Change& subscription) {
+    return outcome_.excuses(Excuse::kOnlyConnected,
+                            session.connections.back()->opened > subscription.period.from &&
+                                std::ranges::count(messages_, 0, &Message::qos) > 0);
+  }
+
+  [[nodiscard]] bool is_late(const Message* value) const {
+    return std::ranges::any_of(messages_, [&](const Message* one) {
+      return (value == nullptr ? one->removes : one == value) && may_be_late(history_, *one);
+    });
   }
 
   void judge_read(const Read& read) {
@@ -120,11 +133,9 @@ class RetainedTopic {
     if (replacement == nullptr) {
       return;
     }
-    const bool is_late = std::ranges::any_of(messages_, [&](const Message* one) {
-      return (read.value == nullptr ? one->removes : one == read.value) &&
-             may_be_late(history_, *one);
-    });
-    outcome_.find(is_late ? "old-write-wins" : "stale-read",
+    outcome_.find(is_late(read.value) || (replacement->completed == kNever && is_late(replacement))
+                      ? "old-write-wins"
+                      : "stale-read",
                   fmt::format("{} read {} on {}, after #{} was kept", read.by,
                               value_text(read.value), topic_, replacement->number));
   }
@@ -190,12 +201,25 @@ class RetainedTopic {
       return;
     }
     if (!may_end_elsewhere(*lasting, value)) {
-      outcome_.find(has_two_ways_alone() && (has_rivals() || races_alone(*lasting))
-                        ? "one-node-has-two-orders"
-                        : "ends-on-another-value",
+      outcome_.find(kind_of_wrong_end(*lasting, last == session.arrivals.rend() ? nullptr : &*last),
                     fmt::format("{} ends on {} of {}, and {} is kept", session.name(),
                                 value_text(value), topic_, value_text(kept_)));
     }
+  }
+
+  [[nodiscard]] const char* kind_of_wrong_end(const Change& subscription,
+                                              const Arrival* last) const {
+    if (has_two_ways_alone() && (has_rivals() || races_alone(subscription))) {
+      return "one-node-has-two-orders";
+    }
+    const bool is_kept_one_racing = std::ranges::any_of(messages_, [&](const Message* one) {
+      return (kept_ == nullptr ? one->removes : one == kept_) &&
+             subscription.period.meets({one->sent(), one->completed});
+    });
+    if (is_kept_one_racing && last != nullptr && !last->is_retained && history_.plan.room > 1) {
+      return "live-hides-newer";
+    }
+    return is_late(kept_) ? "old-write-wins" : "ends-on-another-value";
   }
 
   [[nodiscard]] bool has_two_ways_alone() const {
@@ -207,13 +231,6 @@ class RetainedTopic {
   [[nodiscard]] bool races_alone(const Change& subscription) const {
     return std::ranges::any_of(messages_, [&](const Message* one) {
       return one->qos == 2 && subscription.period.meets({one->sent(), one->completed});
-    });
-  }
-
-  [[nodiscard]] bool is_written_at_two_nodes() const {
-    const std::size_t first = messages_.front()->attempts.front().connection->place;
-    return std::ranges::any_of(messages_, [&](const Message* one) {
-      return one->attempts.back().connection->place != first;
     });
   }
 
@@ -235,9 +252,6 @@ class RetainedTopic {
       return (has_rivals() && is_unordered(one->sent())) ||
              outcome_.excuses(Excuse::kUnacknowledged,
                               is_unfinished && one->sent() < history_.ordered_since) ||
-             outcome_.excuses(
-                 Excuse::kSubscribeRaces,
-                 races && (has_rivals() || is_written_at_two_nodes()) && history_.plan.room > 1) ||
              outcome_.excuses(Excuse::kRoutesLapse,
                               races && (one->qos == 2 || one->completed == kNever) &&
                                   history_.feels(Trouble::kFault, subscription.period));

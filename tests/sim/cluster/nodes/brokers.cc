@@ -89,6 +89,10 @@ void Brokers::tick() {
 
 // Now and then the threads get only a few steps, so that faults and input find work half done.
 void Brokers::work(Machine& machine) {
+  if (machine.stalls == 0 && std::exchange(machine.has_stalled_thread, false)) {
+    machine.node->go_on(machine.node->thread_count() - 1);
+    machine.node->shards().wake();
+  }
   const std::size_t most = machine.chance.one_in(machine.disk.is_clustered() ? 8 : 2)
                                ? machine.chance.below(6)
                                : kStepsMax;
@@ -289,7 +293,12 @@ void Brokers::end(Machine& machine, bool is_orderly) {
   observer_.ends(machine, is_orderly);
   add_dropped(machine, dropped_);
   machine.node.reset();
+  if (!is_orderly || !machine.stops_since || history_.now >= *machine.stops_since + kStopMax) {
+    history_.troubles.push_back(
+        {Trouble::kCrash, {history_.now, history_.stamp()}, bit(machine.place)});
+  }
   machine.stops_since.reset();
+  machine.has_stalled_thread = false;
   machine.synced_at = kNever;
   network_.ended(machine.place);
 }

@@ -6,10 +6,23 @@ namespace godwit::cluster_sim {
 
 using LinkFault = shard_server::ServerNetwork::Fault;
 
+namespace {
+
+// The first thread also runs the shards, so `freeze` stands for its stall.
+void stall(Machine& machine, int change) {
+  machine.stalls += change;
+  if (change > 0 && machine.runs() && machine.node->thread_count() > 1) {
+    machine.node->stall_after_reading(machine.node->thread_count() - 1);
+    machine.has_stalled_thread = true;
+  }
+}
+
+}  // namespace
+
 bool Faults::knows(std::string_view verb) {
   static constexpr auto kVerbs =
-      std::to_array<std::string_view>({"kill", "stop", "strike", "freeze", "hang", "fill", "drift",
-                                       "cut", "hold", "isolate", "noise"});
+      std::to_array<std::string_view>({"kill", "stop", "strike", "freeze", "stall", "hang", "fill",
+                                       "drift", "cut", "hold", "isolate", "noise"});
   return std::ranges::count(kVerbs, verb) > 0;
 }
 
@@ -47,6 +60,9 @@ void Faults::strike_node(const Line& line, Machine& machine) {
                                                                   {"fill", &Machine::full},
                                                                   {"drift", &Machine::drifts}};
   trace_.say(history_.now, "{} strikes node {}", line.verb, machine.place);
+  if (line.verb == "stall") {
+    return add(line, bit(machine.place), [&machine](int change) { stall(machine, change); });
+  }
   const auto count = kCounts.find(line.verb);
   if (count == kCounts.end()) {
     line.verb == "stop" ? brokers_.stop(machine) : brokers_.kill(machine);

@@ -44,10 +44,12 @@ struct Machine {
   std::uint8_t lives = 0;
   bool is_wanted = false;  // A supervisor starts it, unless it is `down`.
   std::optional<Instant> stops_since;
+  bool has_stalled_thread = false;
 
   // These count the faults that last now.
   int down = 0;
   int frozen = 0;
+  int stalls = 0;
   int isolated = 0;
   int hangs = 0;
   int full = 0;

@@ -102,7 +102,10 @@ class World {
     } else if (line.verb == "backup") {
       stage_.fleet.back_up(machine_of(line.word(0)), line.word(1));
     } else if (line.verb == "rules") {
-      history_.troubles.push_back({Trouble::kRules, {history_.stamp()}});
+      history_.troubles.push_back({Trouble::kRules,
+                                   {history_.stamp()},
+                                   bit(machine_of(line.word(0)).place),
+                                   bit(history_.shard_of(line.word(1)))});
       set_rules(machine_of(line.word(0)), fmt::format("deny client {} subscribe share/{}\n",
                                                       line.word(1), line.has("some") ? "1" : "#"));
     } else {

@@ -78,6 +78,8 @@ void draw_fault(Draft& draft, std::size_t at, const std::string& client) {
         .with("batch_delay", draft.maybe(6, 2'000));
   } else if (kind < 15) {
     draft.add(at, "kill", {draft.one_in(5) ? "all" : one});
+  } else if (kind < 17 && draft.plan().line.number("threads") > 1) {
+    draft.add(at, "stall", {one});
   } else {
     draft.add(at,
               draft.pick({"stop", "isolate", "isolate", "freeze", "freeze", "hang", "fill", "fill",
