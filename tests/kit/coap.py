@@ -1,6 +1,7 @@
 """A CoAP client that does exactly what a test says, and the configuration of its listener."""
 
 import collections
+import contextlib
 import dataclasses
 import itertools
 import os
@@ -20,6 +21,8 @@ OPTIONS = {"etag": 4, "observe": 6, "path": 11, "format": 12, "max_age": 14, "qu
 BLOCK_BYTES = 1024
 MORE = 8
 REPEAT_SECONDS = 2
+
+_used_addresses = set()
 
 
 def block(number, has_more=False, size=BLOCK_BYTES):
@@ -99,12 +102,23 @@ def decode(data):
     return message
 
 
+def _unknown_socket(source, port):
+    """With the address of a closed device, a new one would wait behind the notification that it never acknowledged."""
+    with contextlib.ExitStack() as known:
+        while True:
+            candidate = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+            candidate.bind((source, 0))
+            if (pair := (candidate.getsockname(), port)) not in _used_addresses:
+                _used_addresses.add(pair)
+                return candidate
+            known.enter_context(candidate)
+
+
 class Device:
     """One UDP socket. `request` and `notification` behave as a device should; the rest only sends or receives."""
 
     def __init__(self, port, source=HOST, repeat_seconds=REPEAT_SECONDS):
-        self.socket = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
-        self.socket.bind((source, 0))
+        self.socket = _unknown_socket(source, port)
         self.socket.connect((HOST, port))
         self._repeat_seconds = repeat_seconds
         self._ids = itertools.count(1)
