@@ -9,6 +9,7 @@ constexpr Duration kWitnessLookInterval = std::chrono::milliseconds(100);
 // A revocation begins so long after a node's last lease on routes. If the node is dead, it is done
 // before that lease ends.
 constexpr Duration kRevokesAfter = std::chrono::seconds(2);
+constexpr Duration kQuorumSilenceMax = std::chrono::milliseconds(900);
 
 }  // namespace
 
@@ -79,8 +80,9 @@ void WitnessExchange::look(Instant now) {
   });
   for (LocalShard& local : needs_.shards) {
     // A leader that is losing its majority must not take the witnesses from those who remain.
+    // Raft's lease does not tell that, because a failed transfer ends it for the whole term.
     if (local.ready_leadership() == nullptr ||
-        needs_.shards.core(local.id).lease_until().value_or(now) <= now) {
+        needs_.shards.core(local.id).quorum_confirmed_at() <= now - kQuorumSilenceMax) {
       continue;
     }
     revoke_silent(local, now);

@@ -213,6 +213,7 @@ void Brokers::start(Machine& machine) {
   if (has_lost_writes && machine.shards().core(ShardId()).term() > raft::Term()) {
     throw std::runtime_error("a replica takes part although its store has lost writes");
   }
+  machine.removed_as.reset();
   history_.was_alone = history_.was_alone || !machine.disk.is_clustered();
   machine.clock = machine.node->now();
   use_grants(*machine.node);
@@ -249,6 +250,7 @@ bool Brokers::exits(Machine& machine) {
   const bool is_clustered = machine.disk.is_clustered();
   if (is_clustered && machine.record().is_replaced()) {
     machine.is_wanted = machine.disk.is_edge;
+    machine.removed_as = machine.record().node;
     return true;
   }
   if (is_clustered && machine.server().members().has_retired()) {

@@ -42,7 +42,8 @@ struct Machine {
   std::shared_ptr<const access::Policy> policy;
   std::unique_ptr<testkit::FrontWorld> node;
   std::uint8_t lives = 0;
-  bool is_wanted = false;  // A supervisor starts it, unless it is `down`.
+  bool is_wanted = false;            // A supervisor starts it, unless it is `down`.
+  std::optional<NodeId> removed_as;  // Its disk says that this member was removed.
   std::optional<Instant> stops_since;
   bool has_stalled_thread = false;
 

@@ -294,6 +294,11 @@ void Operator::mend_member(Machine& machine, const membership::Node& member) {
   if (const auto its = std::ranges::find(shelf, member.disk, &shard_server::Disk::id);
       its != shelf.end()) {
     swap_disk(machine, *its);
+  } else if (member.disk == machine.disk.id() &&
+             machine.removed_as.value_or(member.id) != member.id) {
+    // It was removed and admitted again before it had written either. Its log asks for an empty
+    // disk.
+    brokers_.take_disk(machine);
   } else if (member.disk == machine.disk.id()) {
     // A node that retires ends by itself, and is started again as by a supervisor.
     machine.is_wanted = machine.is_wanted ||
