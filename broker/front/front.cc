@@ -188,7 +188,7 @@ void Front::authenticated(ConnectionId id, access::AuthenticationResult result, 
 }
 
 void Front::answers(const std::vector<records::Answer>& answers, Turn& turn) {
-  parts_->turn_time = turn.now;
+  check_leases(turn);
   for (const records::Answer& answer : answers) {
     take_answer(*parts_, answer, turn.now);
     parts_->take_own_mail(turn.now);
@@ -249,14 +249,13 @@ void Front::mail(MailBatch& batch, Turn& turn) {
 bool Front::wants_mail() const { return !parts_->mail_waits; }
 
 void Front::tick(Turn& turn) {
-  parts_->turn_time = turn.now;
+  check_leases(turn);
   parts_->timers.advance(turn.begun, [&](const ConnectionId& id) {
     if (Connection* connection = parts_->connections.find(id)) {
       connection_due(*parts_, *connection, turn.begun);
     }
   });
   parts_->stages.tick(turn.now);
-  parts_->lease_guard.advance(turn.now);
   parts_->connect_flow.take_over_waiting(turn.now);
   parts_->session_opens.admit_waiting(turn.now);
   parts_->large_publishes.advance(turn.now);
@@ -272,6 +271,8 @@ void Front::tick(Turn& turn) {
   parts_->take_own_mail(turn.now);
 }
 
+// It comes before all that can give a connection output and then close it: a closed connection has
+// no session, so no lease guards its last bytes.
 void Front::check_leases(const Turn& turn) {
   parts_->turn_time = turn.now;
   if (turn.now >= parts_->lease_guard.next_deadline()) [[unlikely]] {
@@ -324,6 +325,7 @@ void Front::stop(std::span<const records::WillToMatch> waiting_wills, Turn& turn
   if (std::exchange(parts_->stopping, true)) {
     return;
   }
+  check_leases(turn);
   parts_->event_publisher.stop(turn.now);
   parts_->long_fanouts.stop();
   while (parts_->long_fanouts.has_work()) {

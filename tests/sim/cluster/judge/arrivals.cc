@@ -119,9 +119,11 @@ class Arrivals {
     };
     std::ranges::for_each(before, is_new_copy);
     const bool is_new = is_new_copy(&arrival);
-    if (!outcome_.excuses(Excuse::kRepeatAtQos1,
-                          copies.size() <= (message.qos == 1 ? message.attempts.size() : 1)) &&
-        !(arrival.qos == 0 && before.back()->connection != arrival.connection &&
+    const std::size_t attempts = message.qos == 1 ? message.attempts.size() : 1;
+    if (!outcome_.excuses(Excuse::kRepeatAtQos1, copies.size() <= attempts) &&
+        !(arrival.qos == 0 && before.front()->connection != arrival.connection &&
+          std::cmp_less(std::ranges::count(before, arrival.connection, &Arrival::connection),
+                        attempts) &&
           (outcome_.excuses(Excuse::kWillAtStop,
                             message.is_will && before.back()->connection->is_closed_by_broker) ||
            outcome_.excuses(Excuse::kLateRetainedAtQos0, message.retain)))) {

@@ -11,6 +11,7 @@ namespace {
 
 constexpr Duration kLeasesEnd = std::chrono::seconds(6);
 constexpr Duration kServiceMax = std::chrono::seconds(10);
+constexpr Duration kBacklogMax = std::chrono::seconds(60);
 
 class Outage {
  public:
@@ -91,9 +92,28 @@ class Outage {
     return name;
   }
 
+  // With tight limits an entry holds one command, so no client may see progress for seconds.
+  [[nodiscard]] bool works_off_backlog() const {
+    const auto is_recent = [&](Instant at) {
+      return at != kNever && at + 3 * kTransit > history_.now;
+    };
+    const auto was_answered = [&](const Message& one) {
+      return is_recent(one.taken) || is_recent(one.completed);
+    };
+    const auto has_received = [&](const Session& one) {
+      return !one.arrivals.empty() && is_recent(one.arrivals.back().at);
+    };
+    return history_.plan.line.has("tight") ||
+           std::ranges::any_of(history_.messages, was_answered) ||
+           std::ranges::any_of(history_.sessions, has_received);
+  }
+
   // The kind applies if a shard is lost.
   bool await(const char* kind, const Stage::Look& look) {
-    const std::string wrong = stage_.await(began_ + kLeasesEnd + kServiceMax - history_.now, look);
+    std::string wrong = stage_.await(began_ + kLeasesEnd + kServiceMax - history_.now, look);
+    while (!wrong.empty() && history_.now < began_ + kBacklogMax && works_off_backlog()) {
+      wrong = stage_.await(kTransit, look);
+    }
     stage_.outcome.find(lost_ == 0 ? "stalls-with-majorities" : kind, wrong);
     return wrong.empty();
   }
@@ -115,18 +135,10 @@ class Outage {
     });
   }
 
-  [[nodiscard]] bool works_off_backlog(const SimClient& client) const {
-    return history_.now >= began_ + kLeasesEnd + kServiceMax &&
-           std::ranges::any_of(history_.messages, [&](const Message& one) {
-             return &one.client() == &client.line() && one.taken != kNever &&
-                    one.taken + 3 * kTransit > history_.now;
-           });
-  }
-
   std::string look_at_clients(bool are_online) {
     for (const SimClient& client : stage_.fleet.clients()) {
       if (!is_healthy(client.name()) || client.online() != are_online || was_closed(client) ||
-          works_off_backlog(client) || (client.line().has("once") && !client.connected())) {
+          (client.line().has("once") && !client.connected())) {
         continue;
       }
       if (!client.is_served()) {
