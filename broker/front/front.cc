@@ -45,7 +45,7 @@ std::optional<ConnectionIndex> Front::accept(PeerInfo peer, Turn& turn) {
 }
 
 ConnectionIndex Front::adopt(PeerInfo peer, std::unique_ptr<PendingConnect> connect, Turn& turn) {
-  parts_->turn_time = turn.now;
+  check_leases(turn);
   if (connect->own_queue) {
     peer.kind = PeerKind::kConnector;
   }
@@ -179,7 +179,7 @@ bool Front::waits_outside(ConnectionId id) const {
 std::optional<std::size_t> Front::take_departures() { return parts_->admission.take_departures(); }
 
 void Front::authenticated(ConnectionId id, access::AuthenticationResult result, Turn& turn) {
-  parts_->turn_time = turn.now;
+  check_leases(turn);
   Connection* connection = parts_->connections.find(id);
   if (connection != nullptr) {
     take_authentication(*parts_, *connection, std::move(result), turn.now);
@@ -300,6 +300,7 @@ Instant Front::next_deadline() const {
 }
 
 void Front::set_policy(const access::Policy& policy, Turn& turn) {
+  check_leases(turn);
   parts_->policy = policy;
   parts_->gateway_port.rules_changed();
   parts_->long_fanouts.authorize_again();
@@ -343,17 +344,17 @@ void Front::stop(std::span<const records::WillToMatch> waiting_wills, Turn& turn
 }
 
 Directory& Front::directory(Turn& turn) {
-  parts_->turn_time = turn.now;
+  check_leases(turn);
   return parts_->directory;
 }
 
 Steering& Front::steering(Turn& turn) {
-  parts_->turn_time = turn.now;
+  check_leases(turn);
   return parts_->steering;
 }
 
 OperatorPublishes& Front::operator_publishes(Turn& turn) {
-  parts_->turn_time = turn.now;
+  check_leases(turn);
   return parts_->operator_publishes;
 }
 

@@ -16,7 +16,7 @@ void LeaseGuard::opened(ShardId shard, records::ConnectionNumber number, Instant
   }
 }
 
-void LeaseGuard::follow_leases(Instant now) {
+void LeaseGuard::advance(Instant now) {
   std::vector<ShardId> lost_shards = needs_.leases.take_lost(now);
   std::vector<Connection*> lost;
   needs_.sessions.for_each([&](SessionSlot& slot) {

@@ -26,18 +26,13 @@ class LeaseGuard {
   };
   explicit LeaseGuard(const Needs& needs) : needs_(needs) {}
 
-  // Call it before anything is read or sent.
-  void advance(Instant now) {
-    if (now >= next_deadline()) {
-      follow_leases(now);
-    }
-  }
+  // Once the deadline has come, call it before anything is read or sent.
+  void advance(Instant now);
   [[nodiscard]] Instant next_deadline() const { return needs_.leases.next_change(); }
   // Holds back the CONNACK of a session that was opened under a stale lease.
   void opened(ShardId shard, records::ConnectionNumber number, Instant now);
 
  private:
-  void follow_leases(Instant now);
   void suspend(Connection& connection);
   void resume(Connection& connection);
 
