@@ -182,7 +182,6 @@ bool SimClient::publish(const Order& order) {
                   .topic = line.word(1),
                   .qos = static_cast<int>(line.number("qos")),
                   .retain = line.has("retain") || (line.has("mixed") && order.left % 4 < 2),
-
                   .filler = line.number("size"),
                   .attempts = {{connection_, history_.stamp()}}};
   message.removes = message.retain && line.has("empty");

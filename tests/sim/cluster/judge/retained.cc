@@ -116,9 +116,14 @@ class RetainedTopic {
 
   // A value at QoS 0 is not sent again if the connection ends before the client has read it.
   bool may_be_cut_off(const Session& session, const Change& subscription) {
+    const auto may_be_read = [&](const Message* one) {
+      return one->qos == 0 && one->retain && !one->removes &&
+             one->sent() < session.connections.back()->opened &&
+             register_.replacement_of(one, {subscription.period.from}) == nullptr;
+    };
     return outcome_.excuses(Excuse::kOnlyConnected,
                             session.connections.back()->opened > subscription.period.from &&
-                                std::ranges::count(messages_, 0, &Message::qos) > 0);
+                                std::ranges::any_of(messages_, may_be_read));
   }
 
   [[nodiscard]] bool is_late(const Message* value) const {
