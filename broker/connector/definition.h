@@ -18,7 +18,7 @@ enum class WhenFull : std::uint8_t { kRefuse, kDropOldest };
   return kNames[static_cast<std::size_t>(kind)];
 }
 
-struct Definition {
+struct Definition {  // NOLINT(*.performance.Padding): the fields are grouped by the kind.
   std::string name;  // It has 1 to 48 of the characters a-z A-Z 0-9 _ -.
   Kind kind = Kind::kMqtt;
   std::string url = {};  // Kafka has `servers` instead.

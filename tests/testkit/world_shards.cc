@@ -63,7 +63,7 @@ Instant WorldShards::next_deadline() const {
   }
   // The heartbeats of replicas without peers are left out, because tests skip long times.
   Instant soonest = kNever;
-  for (std::uint16_t number = 0; number < node_->server().shards().size(); ++number) {
+  for (std::uint16_t number = 0; std::cmp_less(number, node_->server().shards().size()); ++number) {
     soonest = std::min(soonest, node_->server().shards().at(ShardId(number)).next_deadline(false));
   }
   return soonest;

@@ -156,15 +156,14 @@ PeerSessions::Heard PeerSessions::hear(NodeId from, const PeerBatch& peer_batch,
     return {};
   }
   const bool is_first_again = peer_batch.number == 1 && partner.read == 1;
-  if (!is_first_again && peer_batch.number != partner.read + 1) {
-    if (peer_batch.number > partner.read && !planted(Mutant::kReadsBehindGap)) {
+  if (!is_first_again && peer_batch.number != partner.read + 1 &&
+      !planted(Mutant::kReadsBehindGap)) {
+    if (peer_batch.number > partner.read) {
       rare_branch<"a peer batch is missing">();
       partner.theirs = 0;  // The answer tells the peer that its batches are ignored.
       partner.owes_answer = true;
     }
-    if (!planted(Mutant::kReadsBehindGap)) {
-      return {};
-    }
+    return {};
   }
   partner.read = peer_batch.number;
   partner.untold_bytes += weight_of(peer_batch);

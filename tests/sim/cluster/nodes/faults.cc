@@ -114,8 +114,8 @@ void Faults::isolate(const Line& line, const std::vector<Machine*>& side) {
     trace_.say(history_.now, "node {} is isolated", one->place);
     places |= bit(one->place);
   }
-  add(line, places, [side, cut = cut_between(places, ~places)](int change) {
-    cut(change);
+  add(line, places, [this, side, places](int change) {
+    cut_between(places, ~places)(change);
     std::ranges::for_each(side, [&](Machine* one) { one->isolated += change; });
   });
 }

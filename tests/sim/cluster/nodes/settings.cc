@@ -77,8 +77,8 @@ shard_server::Disk first_disk_of(const Plan& plan, std::size_t place) {
       outdated == place + 1 || outdated > membership::kSeeds) {
     disk.known_level = std::max(plan.level, membership::kChangesLevel);
   }
-  if (plan.line.has("zones")) {
-    disk.zone = std::to_string(sim::mix(plan.seed + place) % plan.line.number("zones"));
+  if (const std::size_t zones = plan.line.number("zones"); zones > 0) {
+    disk.zone = std::to_string(sim::mix(plan.seed + place) % zones);
   }
   return disk;
 }

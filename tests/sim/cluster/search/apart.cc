@@ -7,6 +7,7 @@
 #include <csignal>
 #include <sstream>
 
+#include <utility>
 #include "base/check.h"
 #include "base/telemetry/rare_branch.h"
 #include "tests/sim/cluster/play/world.h"
