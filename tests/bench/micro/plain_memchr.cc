@@ -4,8 +4,9 @@
 
 #include <cstddef>
 
-// No header that declares it may be included: <cstring> gives it two C++ signatures.
-extern "C" void* memchr(const void* bytes, int value, std::size_t count) {
+// The precompiled header declares overloads of memchr, so only the symbol has that name.
+void* plain_memchr(const void* bytes, int value, std::size_t count) asm("memchr");
+void* plain_memchr(const void* bytes, int value, std::size_t count) {
   const auto* at = static_cast<const unsigned char*>(bytes);
   for (const auto* const end = at + count; at != end; ++at) {
     if (*at == static_cast<unsigned char>(value)) {
