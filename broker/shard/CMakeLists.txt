@@ -1,8 +1,9 @@
 add_room(shard
-  SOURCES shard.cc commands/attachments.cc commands/groups.cc commands/members.cc commands/messages.cc
+  SOURCES shard.cc commands/attachments.cc commands/messages.cc
           commands/retained.cc commands/sessions.cc
-          delivery/dead_letters.cc delivery/full_queue.cc
-          delivery/group_delivery.cc delivery/session_delivery.cc
+          delivery/dead_letters.cc delivery/full_queue.cc delivery/groups.cc delivery/group_members.cc
+          delivery/group_delivery.cc delivery/session_delivery.cc delivery/copies.cc
+          delivery/itineraries.cc
           maintenance/change_mode.cc maintenance/directory.cc maintenance/split.cc
           state/bodies.cc state/lanes.cc state/members.cc state/outboxes.cc state/queue.cc
           state/retained_reads.cc state/retained_sweep.cc state/session_rows.cc state/sessions.cc
@@ -11,10 +12,11 @@ add_room(shard
   HEADERS effects.h mutant.h shard.h
           delivery/dead_letters.h delivery/full_queue.h
           delivery/session_delivery.h maintenance/change_mode.h maintenance/directory.h
+          delivery/current_entry.h delivery/copies.h delivery/itineraries.h delivery/groups.h
           maintenance/split.h
           state/bodies.h state/durable_session.h state/lanes.h state/members.h state/outboxes.h
           state/queue.h state/retained_reads.h state/retained_sweep.h state/sessions.h state/wills.h
           store/payload_rows.h store/payload_uses.h store/state_reader.h store/state_writer.h
-          state/held_grants.h
+          state/held_grants.h state/setup.h state/expiries.h
   MAY_USE base mqtt access session routing records storage
   PACKAGES fmt::fmt)

@@ -48,7 +48,14 @@ Shard::Shard(const ShardSetup& setup, const storage::Reader& reader)
       wills_(keys_, reader_, writer_, payloads_),
       letters_(counters_, sessions_, bodies_, wills_, outboxes_),
       delivery_(keys_, sessions_, bodies_, writer_, letters_),
-      retained_sweep_(keys_, reader_, writer_, payloads_) {}
+      retained_sweep_(keys_, reader_, writer_, payloads_),
+      copies_({entry_, bodies_, delivery_}),
+      itineraries_(
+          {setup_, keys_, writer_, counters_, entry_, sessions_, lanes_, outboxes_,
+           [this](ByteView record, const auto& message) { apply_publish(record, message); },
+           [this](records::WillNumber will) { will_arrived(will); }}),
+      groups_({setup_, counters_, entry_, sessions_, expiries_, bodies_, delivery_, copies_,
+               itineraries_, [this](DurableSession& group) { end_session(group); }}) {}
 
 Result<void, ApplyError> Shard::load() {
   const Bytes key = keys_.counters();
@@ -71,7 +78,7 @@ Result<void, ApplyError> Shard::load() {
       expiry_seconds_max_ = std::max(expiry_seconds_max_, session.row.expiry_interval_seconds);
     }
     if (session.row.expires) {
-      expiries_.emplace(*session.row.expires, session.number);
+      expiries_.start(session, *session.row.expires);
     }
   });
   if (!reader_.error().empty()) {
@@ -90,10 +97,10 @@ Result<void, ApplyError> Shard::apply(std::uint64_t index, ByteView bytes, Effec
     return fail(ApplyError{fmt::format("entry {} comes again: the state has those up to {}", index,
                                        counters_.applied)});
   }
-  index_ = index;
+  entry_.index = index;
   counters_.applied = index;
-  effects_ = &effects;
-  denials_ = std::move(entry->denials);
+  entry_.effects = &effects;
+  entry_.denials = std::move(entry->denials);
   begin_entry(entry->time, bytes.size());
   lost_left_ = entry->lost_sessions_max == 0 ? SIZE_MAX : entry->lost_sessions_max;
   end_lost_connections();
@@ -105,24 +112,24 @@ Result<void, ApplyError> Shard::apply(std::uint64_t index, ByteView bytes, Effec
       lose_owner(*its, its->row.attachment);
     }
     std::visit([this](const auto& one) { (*this)(one); }, command);
-    tell_crowding();
+    groups_.tell_crowding();
     for (const records::QueuedMessage& unwanted : delivery_.take_unwanted()) {
-      let_go(unwanted, false);
+      groups_.let_go(unwanted, false);
     }
   }
-  tell_finished(false);
+  groups_.tell_finished(false);
   drop_slice();
   // Follow-up work goes to the log now: memory is lost on restart, and the chain may be long.
-  tell_crowding();
+  groups_.tell_crowding();
   for (const records::QueuedMessage& unwanted : delivery_.take_unwanted()) {
-    let_go(unwanted, false, true);
+    groups_.let_go(unwanted, false, true);
   }
-  tell_finished(true);
+  groups_.tell_finished(true);
   for (const WillDue& due : wills_.take_due(counters_.time)) {
-    tell(due);
+    entry_.tell(due);
   }
-  if (!reader_.error().empty() || !error_.empty()) {
-    return fail(ApplyError{reader_.error().empty() ? error_ : reader_.error()});
+  if (!reader_.error().empty() || !entry_.error.empty()) {
+    return fail(ApplyError{reader_.error().empty() ? entry_.error : reader_.error()});
   }
   return {};
 }
@@ -137,9 +144,9 @@ void Shard::drop_slice() {
                                       const records::QueuedMessage& message, bool in_flight) {
     if (!message.of_group) {
       delivery_.trace_drop(session, message, "session_ended");
-      letters_.note_drop(session, message, "session_ended", *effects_);
+      letters_.note_drop(session, message, "session_ended", *entry_.effects);
     }
-    effects_->dropped.session_ended += let_go(message, in_flight) ? 0 : 1;
+    entry_.effects->dropped.session_ended += groups_.let_go(message, in_flight) ? 0 : 1;
   };
   sessions_.take_back(false, setup_.take_back_max, drop);
   std::size_t left = setup_.take_back_max;
@@ -151,20 +158,20 @@ void Shard::drop_slice() {
 void Shard::begin_entry(ShardTime time, std::size_t entry_bytes) {
   counters_.time = std::max(counters_.time, time);
   bodies_.begin_entry(counters_.time, entry_bytes);
-  delivery_.begin_entry(counters_.time, *effects_);
+  delivery_.begin_entry(counters_.time, *entry_.effects);
   for (std::size_t left = setup_.expire_max; left > 0 && !expiries_.empty(); --left) {
-    const auto [expires, number] = *expiries_.begin();
+    const auto [expires, number] = expiries_.first();
     if (expires > counters_.time) {
       return;
     }
-    ++effects_->sessions_expired;
+    ++entry_.effects->sessions_expired;
     DurableSession& session = *sessions_.find(number);
     if (session.row.formers.empty()) {
       end_session(session);
       continue;
     }
     // The session ends when its last former owner is gone (P-9).
-    stop_expiry(session);
+    expiries_.stop(session);
     session.row.expiry_interval_seconds = 0;
     wills_.hasten(number, counters_.time);
     sessions_.touch(session);
@@ -178,19 +185,13 @@ std::optional<ShardTime> Shard::next_deadline() const {
   }
   std::optional<ShardTime> next = wills_.next_due();
   if (!expiries_.empty()) {
-    next = std::min(next.value_or(ShardTime::max()), expiries_.begin()->first);
+    next = std::min(next.value_or(ShardTime::max()), expiries_.first().first);
   }
   return next;
 }
 
-void Shard::fail_with(std::string text) {
-  if (error_.empty()) {
-    error_ = fmt::format("entry {}: {}", index_, text);
-  }
-}
-
 storage::Batch Shard::flush() {
-  CHECK(reader_.error().empty() && error_.empty());
+  CHECK(reader_.error().empty() && entry_.error.empty());
   storage::Batch batch;
   retained_sweep_.advance(counters_.time);
   counters_.last_block =
@@ -208,7 +209,5 @@ storage::Batch Shard::flush() {
 std::size_t Shard::unwritten_bytes() const {
   return writer_.size_bytes() + bodies_.unwritten_bytes() + outboxes_.unwritten_bytes();
 }
-
-void Shard::tell(Event event) { effects_->events.push_back(std::move(event)); }
 
 }  // namespace godwit::shard

@@ -31,7 +31,7 @@ using records::SessionNumber;
 using records::ShardTime;
 
 void Shard::operator()(const records::Attach& attach) {
-  const Attachment attachment(index_);
+  const Attachment attachment(entry_.index);
   const records::AttachmentRow row{attach.node, attach.process, outboxes_.next(attach.node)};
   for (const Attachment ended : lanes_.attach(attachment, row, counters_.time)) {
     lanes_.detach(ended);
@@ -40,7 +40,7 @@ void Shard::operator()(const records::Attach& attach) {
   if (attach.expiry_seconds_max) {
     limit_expiry(*attach.expiry_seconds_max);
   }
-  tell(*lanes_.find(attach.process));
+  entry_.tell(*lanes_.find(attach.process));
 }
 
 // A connected session keeps the interval that its CONNACK has granted. Sessions that are now
@@ -67,9 +67,8 @@ void Shard::limit_expiry(std::uint32_t seconds_max) {
     }
     const ShardTime left =
         row.expires ? *row.expires - before : row.absent_since.value_or(counters_.time);
-    stop_expiry(session);
-    row.expires = left + std::chrono::seconds(seconds_max);
-    expiries_.emplace(*row.expires, session.number);
+    expiries_.stop(session);
+    expiries_.start(session, left + std::chrono::seconds(seconds_max));
   });
 }
 
@@ -130,7 +129,7 @@ void Shard::end_lost_connections() {
 
 // P-7: the session gets a new epoch, and its will delay and expiry interval start.
 void Shard::lose_owner(DurableSession& session, Attachment attachment) {
-  tell_lost(session, attachment, lanes_.lost().at(attachment), *effects_);
+  tell_lost(session, attachment, lanes_.lost().at(attachment), *entry_.effects);
   const bool was_let_in = session.deliverable();
   const std::size_t gone = end_formers(
       session, [&](const records::Former& former) { return former.attachment == attachment; });

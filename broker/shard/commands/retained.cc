@@ -13,7 +13,7 @@ using storage::Table;
 
 void Shard::store_retained(ByteView record, const MessageRecord& message) {
   if (setup_.is_clustered) {
-    tell(RetainedStored{std::string(as_text(record))});
+    entry_.tell(RetainedStored{std::string(as_text(record))});
   }
   Bytes key = keys_.retained(message.tenant, message.topic.text());
   payloads_.remove(Table::kRetained, key);
@@ -32,48 +32,6 @@ void Shard::store_retained(ByteView record, const MessageRecord& message) {
     if (message.lifetime) {
       retained_sweep_.kept();
     }
-  }
-}
-
-void Shard::follow_itinerary(const MessageRecord& message) {
-  auto itinerary = records::itinerary_of(message, setup_.shard_count);
-  if (!itinerary) {
-    fail_with("the itinerary of a message cannot be read");
-    return;
-  }
-  const records::Origin origin = itinerary->origin.value_or(records::Origin());
-  records::OutboxRow row{.session = origin.session,
-                         .packet_id = origin.packet_id,
-                         .time = counters_.time,
-                         .will = origin.will};
-  if (!message.to_retain) {
-    arrived(row);
-    return;
-  }
-  row.message = records::without_itinerary(message);
-  if (itinerary->origin) {
-    row.origin = origin.shard;
-  }
-  itinerary->destinations.retained = setup_.shard;
-  itinerary->destinations.is_ordered = true;
-  std::uint32_t copies = 0;
-  send(itinerary->destinations, row, copies);
-  if (copies == 0) {
-    arrived(row);
-  }
-}
-
-namespace {
-
-std::uint64_t hash_of(const MessageRecord& message, const DurableSession& session) {
-  return siphash({session.row.client_hash, session.number.value()}, as_bytes(message.topic.text()));
-}
-
-}  // namespace
-
-void note_live(const MessageRecord& message, DurableSession& session) {
-  if (message.retain && !session.reads.empty() && !planted(Mutant::kRetainedAfterNewer)) {
-    session.reads.saw(hash_of(message, session), session.row.next_sequence);
   }
 }
 
@@ -126,7 +84,7 @@ void Shard::give_retained(DurableSession& session, const records::RetainedBatch&
   BigEndianReader messages(as_bytes(batch.messages));
   while (messages.left() > 0) {
     const ByteView rest = as_bytes(batch.messages).subspan(messages.offset());
-    const auto message = take_message(messages);
+    const auto message = entry_.take_message(messages);
     if (!message) {
       return;
     }
@@ -134,7 +92,7 @@ void Shard::give_retained(DurableSession& session, const records::RetainedBatch&
     const bool is_outdated = session.reads.is_outdated(batch.filter, hash_of(*message, session));
     if (copy.qos != mqtt::Qos::kAtMostOnce && !is_outdated) {
       copy.retain = true;  // MQTT-3.3.1-8.
-      give(session, rest.first(rest.size() - messages.left()), std::move(copy));
+      copies_.give(session, rest.first(rest.size() - messages.left()), std::move(copy));
     }
   }
 }

@@ -90,36 +90,36 @@ using records::ShardTime;
 
 void Shard::operator()(const records::Open& open) {
   if (!lanes_.attached(open.attachment)) {
-    tell(OpenRefused{open.attachment, open.connection, OpenRefusal::kAttachmentEnded});
+    entry_.tell(OpenRefused{open.attachment, open.connection, OpenRefusal::kAttachmentEnded});
     return;
   }
   DurableSession* there = sessions_.find(open.tenant, open.client_id);
   const bool is_stranger =
       there != nullptr && is_stranger_to(there->row, open) && !planted(Mutant::kServesStrangers);
   if (is_stranger && open.gone_user_name != there->row.user_name) {
-    tell(OpenRefused{open.attachment, open.connection, OpenRefusal::kNotAuthorized});
+    entry_.tell(OpenRefused{open.attachment, open.connection, OpenRefusal::kNotAuthorized});
     return;
   }
   // The request is a repeat, because the reply was lost (P-9).
   if (there != nullptr && !is_stranger && there->row.attachment == open.attachment &&
       there->row.connection == open.connection) {
     if (there->deliverable()) {
-      tell(opened_of(*there));
+      entry_.tell(opened_of(*there));
       // The deliveries of this entry are in the window too, and are resent after the older ones.
-      std::erase_if(effects_->deliveries, [&](const Delivery& delivery) {
+      std::erase_if(entry_.effects->deliveries, [&](const Delivery& delivery) {
         return delivery.owner.session == there->number;
       });
-      delivery_.tell_again(*there, *effects_);
+      delivery_.tell_again(*there, *entry_.effects);
     }
     return;
   }
   if (open.registered != Epoch() && there != nullptr) {
-    tell(OpenRefused{open.attachment, open.connection, OpenRefusal::kTakenOver});
+    entry_.tell(OpenRefused{open.attachment, open.connection, OpenRefusal::kTakenOver});
     return;
   }
   if (!lanes_.may_open(open.attachment, open.number)) {
     // This Open was applied before, and its connection has lost the session since.
-    tell(OpenRefused{open.attachment, open.connection, OpenRefusal::kAttachmentEnded});
+    entry_.tell(OpenRefused{open.attachment, open.connection, OpenRefusal::kAttachmentEnded});
     return;
   }
   lanes_.opened(open.attachment, open.number);
@@ -127,7 +127,7 @@ void Shard::operator()(const records::Open& open) {
 }
 
 DurableSession& Shard::replace_abandoned(DurableSession& there, records::Open open) {
-  ++effects_->sessions_abandoned;
+  ++entry_.effects->sessions_abandoned;
   // A will that waited for the fence would be published in the name of the new user.
   if (there.row.will && there.deliverable()) {
     leave_will(there, *there.row.will, there.row.login.grant, counters_.time);
@@ -169,14 +169,14 @@ DurableSession& Shard::session_for(const records::Open& open) {
 }
 
 void Shard::connect(DurableSession& session, const records::Open& open) {
-  stop_expiry(session);
+  expiries_.stop(session);
   // The client is back, so wills of this session that are not due yet are cancelled (MQTT-3.1.3-9).
   wills_.cancel(session.number, counters_.time);
   session.row.session_present = session.row.epoch != Epoch();  // A new session has no epoch.
   raise_epoch(session);
   session.row.user_name = open.user_name;
   session.row.is_counted = open.choices.is_counted;
-  set_login(session, open.login, sessions_.grants(), *effects_);
+  set_login(session, open.login, sessions_.grants(), *entry_.effects);
   // The values are ordered: "yes" replaces "no", and both replace "unknown".
   session.row.by_certificate = std::max(session.row.by_certificate, open.by_certificate);
   session.row.is_name_ignored = open.is_name_ignored;
@@ -197,12 +197,12 @@ void Shard::connect(DurableSession& session, const records::Open& open) {
   session.row.queue_bytes_max = open.queue_bytes_max;
   session.row.refuses = open.choices.refuses;
   session.row.dead_letters = open.choices.dead_letters;
-  review_fullness(session, sessions_, *effects_);
+  review_fullness(session, sessions_, *entry_.effects);
   session.awaits_wills = wills_.has_any_of(open.tenant, open.client_id);
   arm_will(session, open.will, counters_);
   sessions_.touch(session);
   for (const records::Former& former : session.row.formers) {
-    tell(session.fence_of(former));
+    entry_.tell(session.fence_of(former));
   }
   if (session.deliverable()) {
     begin_connection(session);
@@ -210,11 +210,11 @@ void Shard::connect(DurableSession& session, const records::Open& open) {
 }
 
 void Shard::begin_connection(DurableSession& session) {
-  tell(opened_of(session));
+  entry_.tell(opened_of(session));
   delivery_.begin_connection(session);
-  tell_groups(session, standing_of(session));
+  groups_.tell_groups(session, standing_of(session));
   if (session.row.is_crowded) {
-    tell_room(session, setup_, *effects_);
+    tell_room(session, setup_, *entry_.effects);
   }
 }
 
@@ -257,7 +257,7 @@ void Shard::operator()(const records::Fenced& fenced) {
 void Shard::operator()(const records::Renew& renew) {
   if (DurableSession* session = sessions_.find(renew.by);
       session != nullptr && session->connected()) {
-    set_login(*session, renew.login, sessions_.grants(), *effects_);
+    set_login(*session, renew.login, sessions_.grants(), *entry_.effects);
     sessions_.touch(*session);
   }
 }
@@ -288,7 +288,7 @@ void Shard::end_connection(DurableSession& session, bool keeps_will) {
   session.row.connection = {};
   session.row.presence = {};
   delivery_.count_straight(session);
-  tell_groups(session, MemberReport::Kind::kAway);
+  groups_.tell_groups(session, MemberReport::Kind::kAway);
   if (planted(Mutant::kWindowEndsAtClose)) {
     session.window.clear();
   }
@@ -298,8 +298,7 @@ void Shard::end_connection(DurableSession& session, bool keeps_will) {
   } else if (interval == 0) {
     end_session(session);
   } else if (interval != kNever) {
-    session.row.expires = counters_.time + std::chrono::seconds(interval);
-    expiries_.emplace(*session.row.expires, session.number);
+    expiries_.start(session, counters_.time + std::chrono::seconds(interval));
   } else {
     session.row.absent_since = counters_.time;
   }
@@ -308,30 +307,22 @@ void Shard::end_connection(DurableSession& session, bool keeps_will) {
 void Shard::raise_epoch(DurableSession& session) {
   counters_.last_epoch = records::after(counters_.last_epoch);
   if (setup_.is_clustered) {
-    counters_.last_epoch = std::max(counters_.last_epoch, Epoch(index_ * kEpochsAnEntry));
+    counters_.last_epoch = std::max(counters_.last_epoch, Epoch(entry_.index * kEpochsAnEntry));
   }
   session.row.epoch = counters_.last_epoch;
   session.row.retained_taken = 0;
 }
 
-void Shard::stop_expiry(DurableSession& session) {
-  session.row.absent_since.reset();
-  if (session.row.expires) {
-    expiries_.erase({*session.row.expires, session.number});
-    session.row.expires.reset();
-  }
-}
-
 void Shard::end_session(DurableSession& session) {
-  stop_expiry(session);
+  expiries_.stop(session);
   // MQTT-3.1.2-8: the will is published at the latest when the session ends.
   wills_.hasten(session.number, counters_.time);
-  tell(SessionEnded{session.number});
+  entry_.tell(SessionEnded{session.number});
   for (const records::Subscribe::One& one : sessions_.subscriptions(session)) {
-    tell_route(*effects_, session, one.filter, one.options, std::nullopt);
+    tell_route(*entry_.effects, session, one.filter, one.options, std::nullopt);
   }
   delivery_.count_straight(session);
-  tell_groups(session, MemberReport::Kind::kLeft);
+  groups_.tell_groups(session, MemberReport::Kind::kLeft);
   if (session.aside != nullptr) {
     sessions_.end(*std::exchange(session.aside, nullptr));
   }
@@ -400,8 +391,8 @@ void Shard::operator()(const records::Subscribe& subscribe) {
   for (const records::Subscribe::One& one : subscribe.subscriptions) {
     const auto before = sessions_.subscription(*session, one.filter);
     sessions_.subscribe(*session, one);
-    tell_route(*effects_, *session, one.filter, before, one.options);
-    change_member(*session, one.filter, before, one.options);
+    tell_route(*entry_.effects, *session, one.filter, before, one.options);
+    groups_.change_member(*session, one.filter, before, one.options);
   }
 }
 
@@ -414,19 +405,8 @@ void Shard::operator()(const records::Unsubscribe& unsubscribe) {
   for (const std::string& filter : unsubscribe.filters) {
     const auto before = sessions_.subscription(*session, filter);
     sessions_.unsubscribe(*session, filter);
-    tell_route(*effects_, *session, filter, before, std::nullopt);
-    change_member(*session, filter, before, std::nullopt);
-  }
-}
-
-void Shard::change_member(const DurableSession& session, std::string_view filter,
-                          const std::optional<records::SubscriptionRecord>& before,
-                          const std::optional<records::SubscriptionRecord>& after) {
-  if (after && after->qos != mqtt::Qos::kAtMostOnce) {
-    // The client may have closed its connection since it subscribed.
-    tell_group(session, filter, *after, {.kind = standing_of(session)});
-  } else if (before) {
-    tell_group(session, filter, *before, {.kind = MemberReport::Kind::kLeft});
+    tell_route(*entry_.effects, *session, filter, before, std::nullopt);
+    groups_.change_member(*session, filter, before, std::nullopt);
   }
 }
 

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/shard/delivery/groups.h"
 #include "broker/shard/mutant.h"
-#include "broker/shard/shard.h"
 
 namespace godwit::shard {
 
@@ -35,58 +35,45 @@ bool is_behind(const DurableSession& session) {
 
 }  // namespace
 
-void Shard::operator()(const records::GroupAssign& assign) {
-  DurableSession* session = sessions_.find(assign.by);
+void Groups::assign(const records::GroupAssign& assign) {
+  DurableSession* session = needs_.sessions.find(assign.by);
   const auto group = session == nullptr ? std::nullopt : records::group_of(session->row.client_id);
-  const auto body = group ? delivery_.take_out(*session, assign.packet_id) : std::nullopt;
+  const auto body = group ? needs_.delivery.take_out(*session, assign.packet_id) : std::nullopt;
   auto message = body ? age(*body) : std::nullopt;
   if (message) {  // An expired message is sent too: it counts for its member until free_member().
     message->target = records::Target{.client_id = assign.client_id,
                                       .filter = assign.filter,
                                       .group = *group,
-                                      .group_shard = setup_.shard};
-    pass_on(*message, assign.member_shard);
+                                      .group_shard = needs_.setup.shard};
+    needs_.itineraries.pass_on(*message, assign.member_shard);
   }
 }
 
-std::optional<MessageRecord> Shard::age(const Bodies::View& body) {
+std::optional<MessageRecord> Groups::age(const Bodies::View& body) {
   BigEndianReader reader(body.record);
-  auto message = take_message(reader);
+  auto message = needs_.entry.take_message(reader);
   if (message) {
-    records::grow_older(*message, counters_.time - body.time);
+    records::grow_older(*message, needs_.counters.time - body.time);
     message->groups = {};
     message->is_for_groups_only = false;
   }
   return message;
 }
 
-std::optional<MessageRecord> Shard::take_waited(const Bodies::View& body) {
+std::optional<MessageRecord> Groups::take_waited(const Bodies::View& body) {
   auto message = age(body);
   if (message && message->qos == mqtt::Qos::kAtMostOnce) {
-    ++effects_->dropped.expired;
+    ++needs_.entry.effects->dropped.expired;
     return std::nullopt;
   }
   return message;
 }
 
-void Shard::pass_on(const MessageRecord& message, ShardId to, bool later) {
-  Bytes record;
-  records::append_record(record, message);
-  if (to == setup_.shard && !later) {
-    // Decode the copy: the bytes behind `message` may be freed while other sessions get it.
-    BigEndianReader reader(record);
-    apply_publish(record, records::take_record(reader).value());
-    return;
-  }
-  tell(OutboxAdded{
-      to, outboxes_.add(to, {.message = std::string(as_text(record)), .time = counters_.time})});
-}
-
-void Shard::give_to_member(ByteView record, const MessageRecord& message, bool is_straight) {
-  const auto [session, options] = find_member(sessions_, message);
+void Groups::give_to_member(ByteView record, const MessageRecord& message, bool is_straight) {
+  const auto [session, options] = find_member(needs_.sessions, message);
   const bool has_room = options && SessionDelivery::sends_at_once(*session);
-  if (options && setup_.is_clustered && (!has_room || is_behind(*session))) {
-    delivery_.count_straight(*session);
+  if (options && needs_.setup.is_clustered && (!has_room || is_behind(*session))) {
+    needs_.delivery.count_straight(*session);
   }
   // A member gets no new message if it is not deliverable(), has left, or may not see the message.
   // A straight one never waits in its queue, and may have expired (QoS 0).
@@ -95,22 +82,22 @@ void Shard::give_to_member(ByteView record, const MessageRecord& message, bool i
       (!is_straight || (has_room && message.qos == mqtt::Qos::kAtLeastOnce))) {
     records::QueuedMessage copy = copy_by(*options, message);
     copy.of_group = !is_straight;
-    give(*session, record, std::move(copy));
+    needs_.copies.give(*session, record, std::move(copy));
     return;
   }
   if (is_straight) {
     tell_crowding();  // The group must know that the member is full before it chooses again.
-    effects_->returned += message.qos == mqtt::Qos::kAtMostOnce ? 0 : 1;
+    needs_.entry.effects->returned += message.qos == mqtt::Qos::kAtMostOnce ? 0 : 1;
   } else {
     free_member(message);
   }
   if (!planted(is_straight ? Mutant::kStraightIsLost : Mutant::kReturnIsLost)) {
-    give_back({record, counters_.time});
+    give_back({record, needs_.counters.time});
   }
 }
 
-const DurableSession* Shard::free_member(const MessageRecord& message) {
-  const auto [session, options] = find_member(sessions_, message);
+const DurableSession* Groups::free_member(const MessageRecord& message) {
+  const auto [session, options] = find_member(needs_.sessions, message);
   if (!options) {
     return nullptr;
   }
@@ -119,7 +106,7 @@ const DurableSession* Shard::free_member(const MessageRecord& message) {
   return session;
 }
 
-void Shard::give_back(const Bodies::View& body, bool later) {
+void Groups::give_back(const Bodies::View& body, bool later) {
   auto message = take_waited(body);
   if (!message) {
     return;
@@ -129,41 +116,43 @@ void Shard::give_back(const Bodies::View& body, bool later) {
   records::add_group(group, from.group);
   message->groups = records::GroupList(group);
   message->is_for_groups_only = true;
-  pass_on(*message, from.group_shard, later);
+  needs_.itineraries.pass_on(*message, from.group_shard, later);
 }
 
-void Shard::give_to_groups(const MessageRecord& message, Published& published) {
+void Groups::give_to_groups(const MessageRecord& message, Published& published) {
   const auto give_to = [&](DurableSession& group) {
-    give_copy(published, group, {.qos = message.qos, .retain = message.retain});
+    needs_.copies.give_copy(published, group, {.qos = message.qos, .retain = message.retain});
     serve(group);
   };
   message.groups.for_each([&](GroupId group) {
     if (group == records::kMatchingGroups) {
-      std::ranges::for_each(sessions_.match_groups(message.tenant, message.topic),
+      std::ranges::for_each(needs_.sessions.match_groups(message.tenant, message.topic),
                             [&](DurableSession* matching) { give_to(*matching); });
       return;
     }
-    if (setup_.is_clustered && records::shard_of(group, setup_.shard_count) != setup_.shard) {
+    if (needs_.setup.is_clustered &&
+        records::shard_of(group, needs_.setup.shard_count) != needs_.setup.shard) {
       return;  // The group's own shard gets the same message.
     }
-    DurableSession* session = setup_.is_clustered && !message.is_for_groups_only
-                                  ? &group_session(message.tenant, group)
-                                  : sessions_.find(message.tenant, records::client_id_of(group));
+    DurableSession* session =
+        needs_.setup.is_clustered && !message.is_for_groups_only
+            ? &group_session(message.tenant, group)
+            : needs_.sessions.find(message.tenant, records::client_id_of(group));
     if (session != nullptr) {
       give_to(*session);
     } else if (message.is_for_groups_only) {
-      ++effects_->dropped.session_ended;
+      ++needs_.entry.effects->dropped.session_ended;
     }
   });
 }
 
-bool Shard::let_go(const records::QueuedMessage& message, bool in_flight, bool later) {
+bool Groups::let_go(const records::QueuedMessage& message, bool in_flight, bool later) {
   // MQTT-4.8.2-5: a message that a client may have received at QoS 2 goes to no other client.
   const bool goes_back = message.of_group && !(in_flight && message.qos == mqtt::Qos::kExactlyOnce);
-  if (const auto body = goes_back ? bodies_.read(message.body) : std::nullopt) {
+  if (const auto body = goes_back ? needs_.bodies.read(message.body) : std::nullopt) {
     give_back(*body, later);
   }
-  bodies_.release(message.body);
+  needs_.bodies.release(message.body);
   return goes_back;
 }
 

@@ -11,8 +11,8 @@
 #include <utility>
 
 #include "broker/records/member_report.h"
+#include "broker/shard/delivery/groups.h"
 #include "broker/shard/mutant.h"
-#include "broker/shard/shard.h"
 
 namespace godwit::shard {
 
@@ -44,26 +44,37 @@ MemberReport::Kind standing_of(const DurableSession& session) {
   return session.takes_shares() ? MemberReport::Kind::kConnected : MemberReport::Kind::kAway;
 }
 
-void Shard::tell_groups(const DurableSession& session, MemberReport::Kind kind) {
+void Groups::change_member(const DurableSession& session, std::string_view filter,
+                           const std::optional<records::SubscriptionRecord>& before,
+                           const std::optional<records::SubscriptionRecord>& after) {
+  if (after && after->qos != mqtt::Qos::kAtMostOnce) {
+    // The client may have closed its connection since it subscribed.
+    tell_group(session, filter, *after, {.kind = standing_of(session)});
+  } else if (before) {
+    tell_group(session, filter, *before, {.kind = MemberReport::Kind::kLeft});
+  }
+}
+
+void Groups::tell_groups(const DurableSession& session, MemberReport::Kind kind) {
   for (const auto& [filter, options] : session.shared) {
     tell_group(session, filter, options, {.kind = kind});
   }
 }
 
 // The loop repeats: a group in this shard may at once fill the queue of another member.
-void Shard::tell_crowding() {
-  std::vector<records::SessionNumber> changed = delivery_.take_crowding();
-  for (; !changed.empty(); changed = delivery_.take_crowding()) {
+void Groups::tell_crowding() {
+  std::vector<records::SessionNumber> changed = needs_.delivery.take_crowding();
+  for (; !changed.empty(); changed = needs_.delivery.take_crowding()) {
     for (const records::SessionNumber number : changed) {
-      const DurableSession* session = sessions_.find(number);
+      const DurableSession* session = needs_.sessions.find(number);
       if (session != nullptr && !session->row.ended) {
         tell_groups(*session, standing_of(*session));
-        tell_room(*session, setup_, *effects_);
+        tell_room(*session, needs_.setup, *needs_.entry.effects);
       }
     }
   }
-  for (const auto& [whose, count] : delivery_.take_counted()) {
-    const DurableSession* session = sessions_.find(whose.first);
+  for (const auto& [whose, count] : needs_.delivery.take_counted()) {
+    const DurableSession* session = needs_.sessions.find(whose.first);
     if (const auto options = membership_of(session, whose.second)) {
       tell_group(*session, whose.second, *options,
                  {.kind = MemberReport::Kind::kHolds, .finished = count});
@@ -79,34 +90,34 @@ void tell_room(const DurableSession& session, const ShardSetup& setup, Effects& 
   }
 }
 
-void Shard::tell_group(const DurableSession& session, std::string_view filter,
-                       const records::SubscriptionRecord& options, MemberReport news, bool later) {
+void Groups::tell_group(const DurableSession& session, std::string_view filter,
+                        const records::SubscriptionRecord& options, MemberReport news, bool later) {
   if (!options.group || options.qos == mqtt::Qos::kAtMostOnce) {
     return;
   }
   if (options.is_barred && news.kind == MemberReport::Kind::kConnected) {
     news.kind = MemberReport::Kind::kAway;  // The session stays a member.
   }
-  news.shard = setup_.shard;
+  news.shard = needs_.setup.shard;
   news.window = std::min(session.row.receive_maximum, records::kMemberWindowMax);
   news.strategy = options.group->strategy;
   news.queue_messages_max = session.row.queue_messages_max;
   news.queue_bytes_max = session.row.queue_bytes_max;
   const Bytes payload = records::encode(news);
-  pass_on({.tenant = session.row.tenant,
-           .topic = mqtt::TopicName::from_checked("news"),
-           .payload = payload,
-           .target = records::Target{.client_id = session.row.client_id,
-                                     .filter = filter,
-                                     .group = options.group->id,
-                                     .group_shard = options.group->shard},
-           .is_news = true},
-          options.group->shard, later);
+  needs_.itineraries.pass_on({.tenant = session.row.tenant,
+                              .topic = mqtt::TopicName::from_checked("news"),
+                              .payload = payload,
+                              .target = records::Target{.client_id = session.row.client_id,
+                                                        .filter = filter,
+                                                        .group = options.group->id,
+                                                        .group_shard = options.group->shard},
+                              .is_news = true},
+                             options.group->shard, later);
 }
 
-void Shard::tell_finished(bool later) {
-  for (const auto& [whose, count] : delivery_.take_finished()) {
-    const DurableSession* session = sessions_.find(whose.first);
+void Groups::tell_finished(bool later) {
+  for (const auto& [whose, count] : needs_.delivery.take_finished()) {
+    const DurableSession* session = needs_.sessions.find(whose.first);
     const auto options = membership_of(session, whose.second);
     if (options && !planted(Mutant::kFinishedNotTold)) {
       tell_group(*session, whose.second, *options,
@@ -117,9 +128,9 @@ void Shard::tell_finished(bool later) {
 
 // --- in the shard of a group ---------------------------------------------------------------------
 
-void Shard::hear_of_member(const MessageRecord& message) {
+void Groups::hear_of_member(const MessageRecord& message) {
   const auto news = records::decode_member_report(message.payload);
-  if (!news || !setup_.is_clustered) {
+  if (!news || !needs_.setup.is_clustered) {
     return;  // A single node may find reports from its time in a cluster.
   }
   DurableSession& group = group_session(message.tenant, message.target->group);
@@ -127,49 +138,48 @@ void Shard::hear_of_member(const MessageRecord& message) {
   const bool was_empty = members.empty();
   members.hear(*news, *message.target);
   if (members.empty()) {
-    end_session(group);  // E-032: the queued messages are dropped with the group.
+    needs_.end_session(group);  // E-032: the queued messages are dropped with the group.
     return;
   }
   if (was_empty) {
-    sessions_.find_group_by(group, message.target->filter);
+    needs_.sessions.find_group_by(group, message.target->filter);
   }
-  stop_expiry(group);
+  needs_.expiries.stop(group);
   group.row.queue_messages_max = news->queue_messages_max;
   group.row.queue_bytes_max = news->queue_bytes_max;
-  sessions_.touch(group);
+  needs_.sessions.touch(group);
   serve(group);
 }
 
-DurableSession& Shard::group_session(TenantId tenant, records::GroupId id) {
+DurableSession& Groups::group_session(TenantId tenant, records::GroupId id) {
   const std::string name = records::client_id_of(id);
-  if (DurableSession* there = sessions_.find(tenant, name)) {
+  if (DurableSession* there = needs_.sessions.find(tenant, name)) {
     return *there;
   }
-  DurableSession& group = sessions_.create(tenant, name);
+  DurableSession& group = needs_.sessions.create(tenant, name);
   group.row.queue_messages_max = kUnclaimedMessagesMax;
   group.row.queue_bytes_max = kUnclaimedBytesMax;
-  group.row.expires = counters_.time + kUnclaimedMax;
-  expiries_.emplace(*group.row.expires, group.number);
+  needs_.expiries.start(group, needs_.counters.time + kUnclaimedMax);
   return group;
 }
 
-void Shard::serve(DurableSession& group) {
+void Groups::serve(DurableSession& group) {
   while (group.members != nullptr && group.members->has_room()) {
-    const auto oldest = delivery_.take_oldest(group);
+    const auto oldest = needs_.delivery.take_oldest(group);
     if (!oldest) {
       return;
     }
-    const auto body = bodies_.read(oldest->message.body);
+    const auto body = needs_.bodies.read(oldest->message.body);
     if (auto message = body ? take_waited(*body) : std::nullopt) {
       const Members::One member = *group.members->next(message->topic.text(), message->publisher);
       group.members->give(member, oldest->sequence);
       message->target = records::Target{.client_id = member.first,
                                         .filter = member.second.filter,
                                         .group = *records::group_of(group.row.client_id),
-                                        .group_shard = setup_.shard};
-      pass_on(*message, member.second.shard);
+                                        .group_shard = needs_.setup.shard};
+      needs_.itineraries.pass_on(*message, member.second.shard);
     }
-    bodies_.release(oldest->message.body);
+    needs_.bodies.release(oldest->message.body);
   }
 }
 

@@ -1,0 +1,90 @@
+#include "broker/shard/delivery/copies.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/telemetry/rare_branch.h"
+#include "broker/shard/mutant.h"
+
+namespace godwit::shard {
+
+using records::MessageRecord;
+
+namespace {
+
+bool is_denied(const std::vector<records::Denial>& denials, std::string_view topic,
+               records::SessionNumber session) {
+  const auto found = std::ranges::lower_bound(denials, topic, {}, &records::Denial::topic);
+  return found != denials.end() && found->topic == topic &&
+         std::ranges::binary_search(found->sessions, session);
+}
+
+void note_live(const MessageRecord& message, DurableSession& session) {
+  if (message.retain && !session.reads.empty() && !planted(Mutant::kRetainedAfterNewer)) {
+    session.reads.saw(hash_of(message, session), session.row.next_sequence);
+  }
+}
+
+}  // namespace
+
+std::uint64_t hash_of(const MessageRecord& message, const DurableSession& session) {
+  return siphash({session.row.client_hash, session.number.value()}, as_bytes(message.topic.text()));
+}
+
+void Copies::give(DurableSession& session, ByteView record, records::QueuedMessage copy) {
+  const records::BodyRef body = needs_.bodies.add(record);
+  needs_.bodies.hold(body);
+  copy.body = body;
+  copy.size_bytes = cost_of(record, copy);
+  needs_.delivery.give(session, std::move(copy));
+  needs_.bodies.release(body);
+}
+
+void Copies::give_copy(Published& published, DurableSession& session, records::QueuedMessage copy) {
+  if (!published.body) {
+    published.body = needs_.bodies.add(published.record);
+    // Without this reference the body is freed if the first receiver has no room for it.
+    needs_.bodies.hold(*published.body);
+  }
+  copy.body = *published.body;
+  copy.size_bytes = cost_of(published.record, copy);
+  needs_.delivery.give(session, std::move(copy));
+}
+
+void Copies::give_to_subscribers(const MessageRecord& message, Published& published,
+                                 std::vector<Receiver>& receivers) {
+  // The order of receivers differs between replicas, and the numbers of dead letters must not.
+  const auto writers = std::partition(receivers.begin(), receivers.end(), [](const Receiver& one) {
+    return !one.session->row.dead_letters;
+  });
+  std::sort(writers, receivers.end(), [](const Receiver& a, const Receiver& b) {
+    return a.session->number < b.session->number;
+  });
+  for (Receiver& receiver : receivers) {
+    if (receiver.session->number <= published.served && !planted(Mutant::kSlicesStartAnew)) {
+      rare_branch<"a resent broadcast skips a session">();
+      continue;
+    }
+    const mqtt::Qos qos = mqtt::lower(message.qos, receiver.bits.granted_qos());
+    if (qos == mqtt::Qos::kAtMostOnce) {  // QoS 0 does not go through a log.
+      continue;
+    }
+    note_live(message, *receiver.session);
+    // A message that is sent at once is checked by the client's node, whose rules may be newer.
+    if (!needs_.entry.denials.empty() && !SessionDelivery::sends_at_once(*receiver.session) &&
+        is_denied(needs_.entry.denials, message.topic.text(), receiver.session->number)) {
+      ++needs_.entry.effects->dropped.not_authorized;
+      if (needs_.entry.effects->traces != nullptr) {
+        needs_.entry.effects->traces->note_drop(
+            {receiver.session->row.client_id, {}, message.topic}, "not_authorized");
+      }
+      continue;
+    }
+    give_copy(published, *receiver.session,
+              {.qos = qos,
+               .retain = message.retain && receiver.bits.retain_as_published != 0,
+               .identifiers = std::move(receiver.identifiers)});
+  }
+}
+
+}  // namespace godwit::shard

@@ -1,0 +1,44 @@
+// Copies gives a message to the queues of sessions, and stores its body once for all of them.
+//
+// The shard owns this object and uses it on the shard's thread.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "broker/shard/delivery/current_entry.h"
+#include "broker/shard/delivery/session_delivery.h"
+
+namespace godwit::shard {
+
+// A message that is being published. Its body is stored once, and only if a session gets it.
+struct Published {
+  ByteView record;
+  std::optional<records::BodyRef> body;
+  records::SessionNumber served = {};
+};
+
+// Returns the hash under which the session's RetainedReads know the topic of the message.
+[[nodiscard]] std::uint64_t hash_of(const records::MessageRecord& message,
+                                    const DurableSession& session);
+
+class Copies {
+ public:
+  struct Needs {
+    const CurrentEntry& entry;
+    Bodies& bodies;
+    SessionDelivery& delivery;
+  };
+  explicit Copies(const Needs& needs) : needs_(needs) {}
+
+  // Gives a message to this session only. `copy` holds the options of the subscription.
+  void give(DurableSession& session, ByteView record, records::QueuedMessage copy);
+  void give_copy(Published& published, DurableSession& session, records::QueuedMessage copy);
+  void give_to_subscribers(const records::MessageRecord& message, Published& published,
+                           std::vector<Receiver>& receivers);
+
+ private:
+  Needs needs_;
+};
+
+}  // namespace godwit::shard
