@@ -95,6 +95,8 @@ struct Relayed {
   std::uint64_t peer_epoch = 0;  // Epoch of the peer session that `from` tries to open with `to`.
   std::string record;
   std::chrono::milliseconds age{};  // As ForNode::age.
+  // It rises with each message that the process has relayed. Versions before 0.4.0 send 0.
+  std::uint64_t number = 0;
 };
 
 // The routes for which clients of the writer's node want messages from other nodes.

@@ -280,7 +280,7 @@ class PeerBatchReader {
       fields_.expect(check_.is_message(one.message()) && !ref_in(as_bytes(one.message())));
       relayed.push_back({NodeId(one.from()), NodeId(one.to()), fields_.lane(one.process()),
                          one.peer_epoch(), std::move(*one.mutable_message()),
-                         duration(one.age_ms())});
+                         duration(one.age_ms()), one.number()});
     }
   }
 

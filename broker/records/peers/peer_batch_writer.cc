@@ -345,6 +345,7 @@ void write(pb::Relayed& to, Relayed& relayed) {
   to.set_from(relayed.from.value());
   to.set_to(relayed.to.value());
   to.set_process(text_of(relayed.process));
+  to.set_number(relayed.number);
   to.set_peer_epoch(relayed.peer_epoch);
   to.set_message(std::move(relayed.record));
   to.set_age_ms(static_cast<std::uint64_t>(relayed.age.count()));

@@ -106,6 +106,7 @@ enum class Mutant : std::uint32_t {
   kGivesUpAcknowledged = 704,  // The end of a lease drops publishes that have an early PUBACK.
   kTakesBehindRefused = 706,   // A full lane refuses a publish, and takes the next one.
   kOnlyLeaderCounts = 707,     // What a former leader's last entries drop is not counted.
+  kRelaysSwap = 708,           // A message follows a later one that came through another relay.
 };
 
 }  // namespace godwit::shard_server

@@ -83,8 +83,13 @@ void PeerNodes::bring(const records::NodePublish& message) {
 
 bool PeerNodes::bring_around(NodeId to, const std::string& record) {
   const auto way = sessions_.is_open(to) ? std::nullopt : gossip_.way_to(to);
-  return way && sessions_.bring(*way, {identity_.node, to, identity_.process,
-                                       sessions_.peer_epoch_with(to), record});
+  return way && sessions_.bring(*way, {identity_.node,
+                                       to,
+                                       identity_.process,
+                                       sessions_.peer_epoch_with(to),
+                                       record,
+                                       {},
+                                       ++relayed_});
 }
 
 // A message is relayed only once: a node passes it on only if it came directly from its writer.
@@ -94,6 +99,7 @@ std::optional<records::ForNode> PeerNodes::hear(NodeId from, records::Relayed me
     if (sessions_.hear(message)) {
       return records::ForNode{.record = std::move(message.record), .age = message.age};
     }
+    probe_.message_overtaken(message.record);
   } else if (message.from == from) {
     if (sessions_.bring(to, message)) {
       probe_.node_message_relayed();

@@ -81,6 +81,7 @@ class PeerNodes {
   Gossip gossip_;
   RaftSender raft_sender_;
   NodeLoad load_;
+  std::uint64_t relayed_ = 0;
 };
 
 }  // namespace godwit::shard_server

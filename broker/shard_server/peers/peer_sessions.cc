@@ -117,6 +117,10 @@ bool PeerSessions::hear(const records::Relayed& message) {
     return false;
   }
   Partner& partner = found->second;
+  if (message.number != 0 && message.number <= partner.relayed && !planted(Mutant::kRelaysSwap)) {
+    return false;  // A later message has come through another relay.
+  }
+  partner.relayed = std::max(partner.relayed, message.number);
   if (message.peer_epoch == partner.theirs + 1) {
     rare_branch<"a relayed message ends a peer session">();
     partner.is_over = true;
@@ -137,6 +141,7 @@ PeerSessions::Heard PeerSessions::hear(NodeId from, const PeerBatch& peer_batch,
     if (peer_batch.from != partner.process || peer_batch.peer_epoch > partner.theirs) {
       if (peer_batch.from != partner.process) {
         partner.delay = {};
+        partner.relayed = 0;
       }
       partner.process = peer_batch.from;
       partner.theirs = peer_batch.peer_epoch;

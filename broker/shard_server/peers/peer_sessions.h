@@ -101,6 +101,7 @@ class PeerSessions {
     records::LaneId process;    // The peer's process.
     std::uint64_t theirs = 0;   // The peer epoch in which the peer writes; 0 after a gap.
     std::uint64_t read = 0;     // Number of peer batches read in `theirs`.
+    std::uint64_t relayed = 0;  // The highest number of a relayed message of that process.
     Delay delay;
     bool is_over = false;      // A relayed message is newer than all peer batches of `theirs`.
     bool owes_answer = false;  // The peer waits to learn whether its batches are read.
