@@ -98,6 +98,7 @@ Result<void, ApplyError> Shard::apply(std::uint64_t index, ByteView bytes, Effec
                                        counters_.applied)});
   }
   entry_.index = index;
+  entry_.is_level_4 = entry->is_level_4;
   counters_.applied = index;
   entry_.effects = &effects;
   entry_.denials = std::move(entry->denials);

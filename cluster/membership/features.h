@@ -48,6 +48,8 @@ enum class Feature : std::uint8_t {
   kExtendedGrants,
   kFilterRules,
   kExtendedHashes,
+  kCutoffs,
+  kRetainedVersions,
 };
 
 struct FeatureRow {
@@ -72,6 +74,8 @@ inline constexpr auto kFeatures = std::to_array<FeatureRow>({
      "Logins with more than 32 roles or rules, or with qos, retain or eq in a rule"},
     {Feature::kFilterRules, 4, "Stored rules that deny a filter"},
     {Feature::kExtendedHashes, 4, "Stored hashes of Django, or with more than 1000000 iterations"},
+    {Feature::kCutoffs, 4, "Cutoffs for late publishes, and the largest limits for a shared group"},
+    {Feature::kRetainedVersions, 4, "Versions of retained messages"},
 });
 
 [[nodiscard]] constexpr const FeatureRow& row_of(Feature feature) {

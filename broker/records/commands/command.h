@@ -355,6 +355,7 @@ struct Entry {
   std::vector<Command> commands;
   std::vector<Denial> denials = {};  // Sorted by topic; valid for this entry only.
   std::uint32_t lost_sessions_max = 0;
+  bool is_level_4 = false;
   friend bool operator==(const Entry&, const Entry&) = default;
 };
 

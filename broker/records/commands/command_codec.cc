@@ -45,6 +45,7 @@ Bytes encode(Entry entry) {
   pb::Entry& to = *scratch;
   PayloadRefs refs;
   to.set_lost_sessions_max(entry.lost_sessions_max);
+  to.set_is_level_4(entry.is_level_4);
   to.set_time_ms(to_milliseconds(entry.time));
   for (Command& command : entry.commands) {
     add_refs(command, refs);
@@ -75,7 +76,8 @@ Result<Entry, RecordError> decode_entry(ByteView bytes) {
     return fail(RecordError::kMalformed);
   }
   Entry entry{.time = from_milliseconds(from->time_ms()),
-              .lost_sessions_max = from->lost_sessions_max()};
+              .lost_sessions_max = from->lost_sessions_max(),
+              .is_level_4 = from->is_level_4()};
   entry.commands.reserve(static_cast<std::size_t>(from->commands_size()));
   FieldReader fields;
   for (pb::Command& command : *from->mutable_commands()) {

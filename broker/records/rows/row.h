@@ -164,6 +164,8 @@ struct MemberRow {
   std::uint32_t given = 0;   // Number of messages that the member has not finished.
   QueueSequence turn;        // Position in the group's queue when the member last got a message.
   mqtt::ShareStrategy strategy = mqtt::ShareStrategy::kRoundRobin;
+  std::uint32_t queue_messages_max = 0;  // 0 means that the limit is not known.
+  std::uint64_t queue_bytes_max = 0;
   friend bool operator==(const MemberRow&, const MemberRow&) = default;
 };
 

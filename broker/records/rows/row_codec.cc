@@ -321,6 +321,8 @@ Bytes encode(const MemberRow& row) {
   to.set_connected(row.connected);
   to.set_window(row.window);
   to.set_given(row.given);
+  to.set_queue_messages_max(row.queue_messages_max);
+  to.set_queue_bytes_max(row.queue_bytes_max);
   to.set_turn(row.turn.value());
   to.set_strategy(static_cast<std::uint32_t>(row.strategy));
   return bytes_of(to);
@@ -338,7 +340,9 @@ Result<MemberRow, RecordError> decode_member(ByteView bytes) {
                    .window = static_cast<std::uint16_t>(from->window()),
                    .given = from->given(),
                    .turn = QueueSequence(from->turn()),
-                   .strategy = static_cast<mqtt::ShareStrategy>(from->strategy())};
+                   .strategy = static_cast<mqtt::ShareStrategy>(from->strategy()),
+                   .queue_messages_max = from->queue_messages_max(),
+                   .queue_bytes_max = from->queue_bytes_max()};
 }
 
 Bytes encode(const DueWillRow& row) {

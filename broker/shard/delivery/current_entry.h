@@ -16,6 +16,7 @@ namespace godwit::shard {
 
 struct CurrentEntry {
   std::uint64_t index = 0;
+  bool is_level_4 = false;  // See records::Entry.
   Effects* effects = nullptr;
   std::vector<records::Denial> denials;
   std::string error;  // The first one stays, because the replica cannot go on.

@@ -129,13 +129,18 @@ void Groups::tell_finished(bool later) {
 // --- in the shard of a group ---------------------------------------------------------------------
 
 void Groups::hear_of_member(const MessageRecord& message) {
-  const auto news = records::decode_member_report(message.payload);
+  auto news = records::decode_member_report(message.payload);
   if (!news || !needs_.setup.is_clustered) {
     return;  // A single node may find reports from its time in a cluster.
   }
   DurableSession& group = group_session(message.tenant, message.target->group);
   Members& members = Sessions::members_of(group);
   const bool was_empty = members.empty();
+  if (!needs_.entry.is_level_4) {
+    // The last report sets the limits, and no row has those of its member.
+    group.row.queue_messages_max = std::exchange(news->queue_messages_max, 0);
+    group.row.queue_bytes_max = std::exchange(news->queue_bytes_max, 0);
+  }
   members.hear(*news, *message.target);
   if (members.empty()) {
     needs_.end_session(group);  // E-032: the queued messages are dropped with the group.
@@ -145,8 +150,9 @@ void Groups::hear_of_member(const MessageRecord& message) {
     needs_.sessions.find_group_by(group, message.target->filter);
   }
   needs_.expiries.stop(group);
-  group.row.queue_messages_max = news->queue_messages_max;
-  group.row.queue_bytes_max = news->queue_bytes_max;
+  if (needs_.entry.is_level_4) {
+    members.set_largest_limits(group.row);
+  }
   needs_.sessions.touch(group);
   serve(group);
 }

@@ -25,19 +25,31 @@ void Members::update(One& member, Change change) {
   changed_.insert(member.first);
 }
 
-void Members::count_window(const Row& row, int change) {
-  if (!row.connected) {
-    return;
+void Members::count(const Row& row, int change) {
+  const auto count_in = [&](auto& counts, auto value) {
+    if ((counts[value] += change) == 0) {
+      counts.erase(value);
+    }
+  };
+  count_in(message_limits_, row.queue_messages_max);
+  count_in(byte_limits_, row.queue_bytes_max);
+  if (row.connected) {
+    count_in(windows_, row.strategy == ShareStrategy::kRoundRobin ? row.window : std::uint16_t{0});
   }
-  const auto window = row.strategy == ShareStrategy::kRoundRobin ? row.window : std::uint16_t{0};
-  if ((windows_[window] += change) == 0) {
-    windows_.erase(window);
-  }
+}
+
+// A member whose limit is not known may be the one that has set the present limit.
+void Members::set_largest_limits(records::SessionRow& group) const {
+  const auto largest = [](const auto& limits, auto present) {
+    return std::max(limits.rbegin()->first, limits.contains(0) ? present : 0);
+  };
+  group.queue_messages_max = largest(message_limits_, group.queue_messages_max);
+  group.queue_bytes_max = largest(byte_limits_, group.queue_bytes_max);
 }
 
 void Members::load(std::string_view client_id, records::MemberRow row) {
   const auto [at, is_new] = all_.insert_or_assign(std::string(client_id), std::move(row));
-  count_window(at->second, 1);
+  count(at->second, 1);
   if (has_room(at->second)) {
     ready_.insert(turn_of(*at));
   }
@@ -54,7 +66,7 @@ void Members::hear(const records::MemberReport& news, const records::Target& tar
   if (news.kind == Kind::kLeft) {
     ready_.erase(turn_of(*member));
     changed_.insert(member->first);
-    count_window(member->second, -1);
+    count(member->second, -1);
     all_.erase(member);
     return;
   }
@@ -67,13 +79,15 @@ void Members::hear(const records::MemberReport& news, const records::Target& tar
       row.given += news.finished;
       return;
     }
-    count_window(row, -1);
+    count(row, -1);
     row.shard = news.shard;
     row.filter = target.filter;
     row.connected = news.kind == Kind::kConnected || planted(Mutant::kMemberNeverAway);
     row.window = std::max<std::uint16_t>(news.window, 1);
     row.strategy = news.strategy;
-    count_window(row, 1);
+    row.queue_messages_max = news.queue_messages_max;
+    row.queue_bytes_max = news.queue_bytes_max;
+    count(row, 1);
   });
 }
 
@@ -83,6 +97,8 @@ void Members::remove_all() {
   }
   ready_.clear();
   windows_.clear();
+  message_limits_.clear();
+  byte_limits_.clear();
   all_.clear();
 }
 

@@ -54,6 +54,8 @@ class Members {
     }
   }
 
+  // Gives the group's queue the largest limits of any member. There must be one.
+  void set_largest_limits(records::SessionRow& group) const;
   void remove_all();
 
   [[nodiscard]] bool empty() const { return all_.empty(); }
@@ -77,12 +79,15 @@ class Members {
   // Calls `change` with the member's row, and updates `ready_` and `changed_`.
   template <class Change>
   void update(One& member, Change change);
-  void count_window(const Row& row, int change);
+  void count(const Row& row, int change);
 
   std::map<std::string, Row, std::less<>> all_;  // By client id.
   std::set<Turn> ready_;                         // Members that have room.
   std::set<std::string> changed_;
   std::map<std::uint16_t, int> windows_;  // So many connected members have each window.
+  // So many members have each limit.
+  std::map<std::uint32_t, int> message_limits_;
+  std::map<std::uint64_t, int> byte_limits_;
 };
 
 }  // namespace godwit::shard

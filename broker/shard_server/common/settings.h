@@ -103,6 +103,9 @@ struct ServerIdentity {
   bool is_in_memory = false;  // No other version will ever read what this node holds.
 
   [[nodiscard]] bool has(membership::Feature feature) const { return has_feature(level, feature); }
+  [[nodiscard]] bool has_cutoffs() const {
+    return is_clustered && has(membership::Feature::kCutoffs);
+  }
   // A node that is alone and has no disk stays at the first level, and may still store anything.
   [[nodiscard]] bool may_store(membership::Feature feature) const {
     return has(feature) || (is_in_memory && !is_clustered);

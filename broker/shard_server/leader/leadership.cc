@@ -157,7 +157,8 @@ std::optional<raft::Payload> Leadership::next_entry(Instant now) {
   shard::Sessions& sessions = shard().sessions();
   const bool slices = needs_.identity.has(Feature::kSlices);
   records::Entry entry{.time = needs_.replica.clock().at(now),
-                       .lost_sessions_max = slices ? needs_.limits.slice_sessions_max : 0};
+                       .lost_sessions_max = slices ? needs_.limits.slice_sessions_max : 0,
+                       .is_level_4 = needs_.identity.has_cutoffs()};
   // An entry has at most one Attach, because the entry's index is the attachment.
   if (AttachedProcess* process = processes_.next_new()) {
     process->is_attaching = true;
