@@ -58,7 +58,11 @@ struct TakeEvent {
     SessionSlot* slot = connection == nullptr ? nullptr : connection->slot();
     if (slot != nullptr && slot->is_registered()) {
       rare_branch<"a registered client is refused its session">();
-      parts.lifecycle.fence(*slot);  // The client has connected elsewhere by now.
+      if (refused.reason == records::OpenRefusal::kAttachmentEnded) {
+        parts.lease_guard.cut_off(refused.connection);
+      } else {
+        parts.lifecycle.fence(*slot);  // The client has connected elsewhere by now.
+      }
     } else {
       parts.session_opens.refused(refused.connection, reason_of(refused.reason));
     }
@@ -353,6 +357,7 @@ struct TakeAnswer {
         [&parts = parts, told] { parts.link.mail().routes_heard.push_back(told); });
   }
   void operator()(const records::LeaseState& lease) const { parts.leases.hear(lease, now); }
+  void operator()(const records::CutOff& cut) const { parts.lease_guard.cut_off(cut.connection); }
   void operator()(const records::MoveClients& order) const { parts.mover.take(order); }
   void operator()(const records::PiecesAllowed& /*allowed*/) const {
     parts.settings.shards.sends_pieces = true;

@@ -50,6 +50,7 @@ struct Publish {
   GroupId group = {};
   bool is_acknowledged = false;  // Its publisher has a PUBACK, so it is never given up (P-16).
   std::optional<ConnectionNumber> connection = {};  // A refusal closes this connection.
+  Author author = {};
 };
 
 // Tells a front in a cluster that it has been sent every route of a shard up to this log index, or
@@ -168,6 +169,11 @@ struct Refused {
   Token token;
   Refusal reason = Refusal::kUnavailable;
 };
+// A shard takes no more publishes of this connection, so the front closes it (P-27).
+struct CutOff {
+  ConnectionNumber connection;
+};
+
 // Carries a shard's event about a session to the thread that has the session's connection.
 struct Told {
   ShardId shard;
@@ -271,7 +277,7 @@ struct WillToMatch {
 
 using Answer = std::variant<Done, Refused, Told, Delivered, RouteTold, RetainedTold, NodeRouteTold,
                             RoutesTold, LeaseState, NodeNamed, MoveClients, ForNode, WillToMatch,
-                            ConnectionLost, PiecesAllowed, RoutesSwept>;
+                            ConnectionLost, PiecesAllowed, RoutesSwept, CutOff>;
 
 // Returns the thread that holds the retained messages of a shard's topics in memory.
 [[nodiscard]] constexpr ThreadIndex home_of(ShardId shard, std::uint16_t thread_count) {

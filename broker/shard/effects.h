@@ -47,6 +47,7 @@ struct LaneRefused {
   records::LaneId lane;
   records::LaneSequence expected;
   bool unknown = false;
+  records::Cutoffs cutoffs = {};  // If there are any, the process has to apply them first (P-27).
 };
 
 // A session has begun or ceased to subscribe to this filter at QoS 1 or 2. While it subscribes,
@@ -80,7 +81,7 @@ struct SessionEnded {
 using Event =
     std::variant<Attached, Opened, OpenRefused, Fence, LaneTaken, LaneRefused, RouteChanged,
                  RetainedStored, Qos2Received, Qos2Completed, SendPubrel, WrongAck, ShareFreed,
-                 OutboxAdded, WillDue, SessionEnded, ConnectionLost>;
+                 OutboxAdded, WillDue, SessionEnded, ConnectionLost, records::Cutoff>;
 
 // Dropped counts the messages that were dropped for sessions, by reason.
 struct Dropped {

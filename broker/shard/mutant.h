@@ -59,8 +59,10 @@ enum class Mutant : std::uint32_t {
   kStraightIsLost = 645,       // A message that comes straight to a member without room is lost.
   kKeyIsAnsweredEarly = 664,   // The next request can overtake one with an Idempotency-Key.
 
-  // tests/sim/cluster finds this bug.
-  kGrantNotWritten = 702,  // The row of a session lacks the grant for its queue and its will.
+  // tests/sim/cluster finds these bugs.
+  kGrantNotWritten = 702,        // The row of a session lacks the grant for its queue and its will.
+  kTakesCutOff = 709,            // A batch is taken although its process has missed a cutoff.
+  kCutoffsSurviveRestore = 710,  // A restored or converted store keeps its cutoffs.
 };
 
 }  // namespace godwit::shard

@@ -132,6 +132,10 @@ class Shard {
                           bool keeps_will = true);
   // Shortens the expiry interval of disconnected sessions, counted from the disconnection.
   void limit_expiry(std::uint32_t seconds_max);
+  [[nodiscard]] records::Epoch next_epoch() const;
+  // Ends an attachment, and cuts off the publishes of its connections (P-27).
+  void detach(records::Attachment attachment);
+  void raise(const records::Cutoff& cutoff);
   // Ends the connections of ended attachments, as many as this entry may (P-7).
   void end_lost_connections();
   void lose_owner(DurableSession& session, records::Attachment attachment);

@@ -27,6 +27,7 @@ add_room(shard_server
           server/routes/witness_exchange.cc server/shard_server.cc
           server/storage/route_sources.cc server/storage/shard_storage.cc
           server/apply/applier.cc server/apply/raft_events.cc server/apply/workers.cc
+          server/lane_guard.cc
   HEADERS driver_options.h shard_turn.h
           backup/backup_check.h backup/backup_format.h backup/backup_intake.h backup/backup_rows.h
           backup/backup_source.h backup/backup_window.h backup/backup_calls.h backup/backup_cut.h
@@ -56,5 +57,6 @@ add_room(shard_server
           server/routes/witness_exchange.h server/storage/route_sources.h
           server/shard_server.h server/storage/shard_storage.h
           common/handover.h server/apply/applier.h server/apply/raft_events.h server/apply/workers.h
+          server/cutoff_exchange.h server/lane_guard.h
   MAY_USE base mqtt access session routing records storage shard raft membership replica
   PACKAGES fmt::fmt)

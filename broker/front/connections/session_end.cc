@@ -6,7 +6,9 @@ namespace godwit::front {
 
 void SessionEnd::end(SessionSlot& slot) {
   Connection& connection = *std::exchange(slot.connection, nullptr);
-  const bool is_publishing = needs_.pending_acks.may_be_unsafe(connection);
+  const bool is_publishing =
+      needs_.pending_acks.may_be_unsafe(connection) ||
+      (slot.in_shard != nullptr && slot.in_shard->has_retained && !needs_.pending_retained.empty());
   connection.state = Closed{};
   needs_.pending_acks.forget_fanout(connection);
   if (slot.in_shard != nullptr) {
@@ -33,7 +35,7 @@ void SessionEnd::close_in_shard(SessionSlot& slot, bool is_publishing) {
       link.leave(shard, connection);
     };
     // The client's next connection waits until this connection's publishes are safe.
-    is_publishing ? needs_.pending_acks.then(leave) : leave();
+    is_publishing ? after_publishes(leave) : leave();
     return;
   }
   const records::Close close{its.by, its.keeps_will, slot.session.expiry_interval_seconds};
@@ -78,10 +80,14 @@ void SessionEnd::close_now(const session::SessionKey& key) {
   }
 }
 
+// A retained message at QoS 0 has no acknowledgement, but must not replace a later one either.
+void SessionEnd::after_publishes(std::function<void()> next) {
+  needs_.pending_acks.then([this, next = std::move(next)] { needs_.pending_retained.then(next); });
+}
+
 void SessionEnd::close_behind_publishes(ShardId shard, records::Command end, ShardWaiter waiter) {
   needs_.events.then([this, shard, end = std::move(end), waiter] {
-    needs_.pending_acks.then(
-        [this, shard, end, waiter] { needs_.link.request(shard, end, waiter); });
+    after_publishes([this, shard, end, waiter] { needs_.link.request(shard, end, waiter); });
   });
 }
 

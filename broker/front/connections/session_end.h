@@ -11,6 +11,7 @@
 #include "broker/front/fanout/subscriptions.h"
 #include "broker/front/retained/retained.h"
 #include "broker/front/shards/pending_acks.h"
+#include "broker/front/shards/pending_retained.h"
 #include "broker/front/shards/shard_link.h"
 #include "broker/front/state/client_events.h"
 
@@ -27,6 +28,7 @@ class SessionEnd {
     Retained& retained;
     ShardLink& link;
     PendingAcks& pending_acks;
+    PendingRetained& pending_retained;
     FrontProbe& probe;
     ClientEvents& events;
   };
@@ -51,6 +53,7 @@ class SessionEnd {
   }
 
  private:
+  void after_publishes(std::function<void()> next);
   struct Closing {
     ShardId shard;
     records::Close close;

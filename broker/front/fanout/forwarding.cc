@@ -165,14 +165,11 @@ records::GroupList Forwarding::share_out(const mqtt::Publish& publish,
 bool Forwarding::send(const mqtt::Publish& publish, const mqtt::Publish* retained,
                       const PublishSource& source, bool is_fanned_out) {
   if (!nodes_.empty()) {
-    const InShard* session =
-        source.publisher == nullptr ? nullptr : source.publisher->in_shard.get();
-    needs_.shards.publish_to_nodes(
-        publish,
-        {.tenant = source.tenant,
-         .publisher = source.full_hash(needs_.settings),
-         .epoch = session == nullptr ? records::Epoch() : session->by.epoch},
-        nodes_);
+    needs_.shards.publish_to_nodes(publish,
+                                   {.tenant = source.tenant,
+                                    .publisher = source.full_hash(needs_.settings),
+                                    .author = source.author()},
+                                   nodes_);
   }
   const mqtt::Publish* to_store = needs_.settings.shards.is_in_memory ? nullptr : retained;
   return (!shards_.empty() || to_store != nullptr) &&
@@ -195,6 +192,7 @@ void Forwarding::send_ordered(const mqtt::Publish& publish, const PublishSource&
       publish,
       {.tenant = source.tenant,
        .publisher = source.full_hash(needs_.settings),
+       .author = source.author(),
        .routed = source.received,
        .connection = client == nullptr
                          ? std::nullopt
@@ -244,6 +242,7 @@ bool Forwarding::hand_to_shards(const mqtt::Publish& publish, const mqtt::Publis
                                 const PublishSource& source, bool is_fanned_out) {
   ShardPublisher::Source from{.tenant = source.tenant,
                               .publisher = source.full_hash(needs_.settings),
+                              .author = source.author(),
                               .shards = shards_,
                               .retained = retained,
                               .routed = source.received,

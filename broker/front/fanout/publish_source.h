@@ -36,6 +36,12 @@ struct PublishSource {
   // have a place.
   bool has_place = true;
 
+  [[nodiscard]] records::Author author() const {
+    const InShard* its = publisher == nullptr ? nullptr : publisher->in_shard.get();
+    return its == nullptr ? records::Author()
+                          : records::Author{its->shard, publisher->is_registered(), its->by.epoch,
+                                            its->connection};
+  }
   // Returns the publisher's client_hash, or 0 if the publisher is not in this front.
   [[nodiscard]] std::uint64_t full_hash(const FrontSettings& settings) const {
     return publisher == nullptr ? 0 : client_hash(publisher->session.key, settings);

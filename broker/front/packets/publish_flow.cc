@@ -81,6 +81,9 @@ Acceptance::Question question_of(const session::Session& session, const mqtt::Pu
   if (verdict != Verdict::kAccept && refuse_at_limit(connection, *packet, verdict)) {
     return;
   }
+  if (packet->retain && needs_.settings.shards.is_clustered) {
+    slot.in_shard->has_retained = true;
+  }
   if (packet->retain && slot.retained_reads != nullptr) {
     needs_.retained.saw_live(slot, packet->topic);  // Even if No Local hides it from this client.
   }

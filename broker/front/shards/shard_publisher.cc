@@ -32,6 +32,7 @@ void ShardPublisher::enqueue(ShardId shard, SharedText record, ShardWaiter waite
                              const Source& source) {
   link_->enqueue(shard, std::move(record), waiter, source.routed);
   link_->mail().publishes.back().connection = source.connection;
+  link_->mail().publishes.back().author = source.author;
 }
 
 void ShardPublisher::send(const mqtt::Publish& publish, const Source& source, ShardWaiter waiter) {
@@ -105,7 +106,7 @@ ShardWaiter ShardPublisher::until_stored(ShardWaiter waiter, Instant routed) {
 void ShardPublisher::publish_to_nodes(const mqtt::Publish& publish, const Source& source,
                                       const std::vector<NodeId>& nodes) {
   link_->mail().node_publishes.push_back(
-      {nodes, to_record(publish, source.tenant, source.publisher, source.epoch)});
+      {nodes, to_record(publish, source.tenant, source.publisher, source.author.epoch)});
 }
 
 void ShardPublisher::store_newest(const mqtt::Publish& publish, const Source& source) {
@@ -119,6 +120,7 @@ void ShardPublisher::store_newest(const mqtt::Publish& publish, const Source& so
     }
     replace_newest(storing, std::move(record));
     storing.newest_routed = source.routed;
+    storing.newest_author = source.author;
     return;
   }
   storing.number = next_number_++;
@@ -127,8 +129,7 @@ void ShardPublisher::store_newest(const mqtt::Publish& publish, const Source& so
   by_number_.emplace(storing.number, name);
   storing.bytes = record.size();
   storing_bytes_ += record.size() + listed_bytes(name);
-  link_->enqueue(storing.shard, record, {ShardWaiter::Kind::kNewestStored, storing.number},
-                 source.routed);
+  enqueue(storing.shard, record, {ShardWaiter::Kind::kNewestStored, storing.number}, source);
 }
 
 void ShardPublisher::replace_newest(Storing& storing, std::string record) {
@@ -155,8 +156,9 @@ void ShardPublisher::stored(std::uint64_t number) {
     storing_.erase(at);
     by_number_.erase(name);
   } else {
-    link_->enqueue(storing.shard, std::exchange(storing.newest, {}),
-                   {ShardWaiter::Kind::kNewestStored, number}, storing.newest_routed);
+    enqueue(storing.shard, std::exchange(storing.newest, {}),
+            {ShardWaiter::Kind::kNewestStored, number},
+            {.author = storing.newest_author, .routed = storing.newest_routed});
   }
   if (link_->is_clustered()) {
     pending_retained_->end(stored);

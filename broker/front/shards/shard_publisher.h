@@ -37,7 +37,7 @@ class ShardPublisher {
   struct Source {
     TenantId tenant;
     std::uint64_t publisher = 0;  // The publisher's client_hash; 0 means no client.
-    records::Epoch epoch = {};    // The epoch of the publisher's session.
+    records::Author author = {};
     std::span<const ShardId> shards;
     // The topic's new retained message, usually the publish itself. Null means no change.
     const mqtt::Publish* retained = nullptr;
@@ -95,6 +95,7 @@ class ShardPublisher {
     std::size_t bytes = 0;  // Size of the message in flight.
     std::string newest;     // The record to send next; empty means none.
     Instant newest_routed;
+    records::Author newest_author;
     // The numbers in PendingRetained of the message in flight and of `newest`.
     std::uint64_t write = 0;
     std::uint64_t next_write = 0;

@@ -66,6 +66,7 @@ struct InShard {
   std::uint64_t arrived_before = 0;
   // This request waits until the messages on the shard's way have arrived (fanout/way_change.h).
   std::unique_ptr<records::Request> deferred;
+  bool has_retained = false;  // The client has published with RETAIN on this connection.
   bool changes_way = false;
   bool has_had_direct = false;  // The session has had a filter at QoS 0 during this connection.
   // The client's next packet waits for those replies, or for earlier publishes.

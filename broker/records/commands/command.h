@@ -10,6 +10,7 @@
 #include "broker/access/grant.h"
 #include "broker/mqtt/types/share_strategy.h"
 #include "broker/mqtt/types/types.h"
+#include "broker/records/cutoff.h"
 #include "broker/records/group_list.h"
 #include "broker/records/ids.h"
 
@@ -72,6 +73,7 @@ struct Open {
   Epoch namesake_until = {};
   QueueChoices choices = {};
   Login login = {};
+  Epoch yields_after = {};
   friend bool operator==(const Open&, const Open&) = default;
 };
 
@@ -158,6 +160,7 @@ struct PublishBatch {
   LaneId lane;
   LaneSequence first;
   std::string messages;  // Message records.
+  std::uint64_t cutoffs_sum = 0;
   friend bool operator==(const PublishBatch&, const PublishBatch&) = default;
 };
 
@@ -356,6 +359,7 @@ struct Entry {
   std::vector<Denial> denials = {};  // Sorted by topic; valid for this entry only.
   std::uint32_t lost_sessions_max = 0;
   bool is_level_4 = false;
+  Cutoffs cutoffs = {};
   friend bool operator==(const Entry&, const Entry&) = default;
 };
 

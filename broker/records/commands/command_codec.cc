@@ -46,6 +46,7 @@ Bytes encode(Entry entry) {
   PayloadRefs refs;
   to.set_lost_sessions_max(entry.lost_sessions_max);
   to.set_is_level_4(entry.is_level_4);
+  write_each(*to.mutable_cutoffs(), entry.cutoffs);
   to.set_time_ms(to_milliseconds(entry.time));
   for (Command& command : entry.commands) {
     add_refs(command, refs);
@@ -80,6 +81,7 @@ Result<Entry, RecordError> decode_entry(ByteView bytes) {
               .is_level_4 = from->is_level_4()};
   entry.commands.reserve(static_cast<std::size_t>(from->commands_size()));
   FieldReader fields;
+  entry.cutoffs = read_each(fields, from->cutoffs());
   for (pb::Command& command : *from->mutable_commands()) {
     auto known = read(fields, command);
     if (!known) {

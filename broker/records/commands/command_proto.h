@@ -10,6 +10,7 @@
 
 namespace godwit::shard::v1 {
 class Command;
+class Cutoff;
 class GroupPlace;
 class PublishBatch;
 class RetainedPosition;
@@ -38,20 +39,24 @@ void write(shard::v1::PublishBatch& to, PublishBatch& batch);
 // Returns nothing for a command that this version does not know.
 [[nodiscard]] std::optional<Command> read(FieldReader& fields, shard::v1::Command& from);
 
-// These functions write and read a repeated field of positions.
-template <class Repeated>
-void write_positions(Repeated& to, const std::vector<RetainedPosition>& positions) {
-  for (const RetainedPosition& position : positions) {
-    write(*to.Add(), position);
+void write(shard::v1::Cutoff& to, const Cutoff& cutoff);
+[[nodiscard]] Cutoff read(FieldReader& fields, const shard::v1::Cutoff& from);
+
+// These functions write and read a repeated field.
+template <class Repeated, class Value>
+void write_each(Repeated& to, const std::vector<Value>& values) {
+  for (const Value& value : values) {
+    write(*to.Add(), value);
   }
 }
 template <class Repeated>
-[[nodiscard]] std::vector<RetainedPosition> read_positions(FieldReader& fields, Repeated& from) {
-  std::vector<RetainedPosition> positions;
+[[nodiscard]] auto read_each(FieldReader& fields, Repeated& from) {
+  std::vector<decltype(read(fields, *from.begin()))> values;
+  values.reserve(static_cast<std::size_t>(from.size()));
   for (auto& one : from) {
-    positions.push_back(read(fields, one));
+    values.push_back(read(fields, one));
   }
-  return positions;
+  return values;
 }
 
 // These two take any message with a field `login`. The empty grant leaves that field out.

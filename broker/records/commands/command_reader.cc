@@ -67,7 +67,8 @@ class CommandReader {
         .is_name_ignored = from.is_name_ignored(),
         .namesake_until = Epoch(from.namesake_until()),
         .choices = {from.is_counted(), from.refuses(), from.dead_letters(), from.takes_nothing()},
-        .login = login_in(from)};
+        .login = login_in(from),
+        .yields_after = Epoch(from.yields_after())};
     if (from.has_will()) {
       open.will = will(*from.mutable_will());
     }
@@ -182,7 +183,7 @@ class CommandReader {
                          std::move(*from.mutable_messages()),
                          from.last(),
                          from.number(),
-                         read_positions(fields_, *from.mutable_read())};
+                         read_each(fields_, *from.mutable_read())};
   }
   Command read(pb::GroupAssign& from) {
     return GroupAssign{owned(from), fields_.packet_id(from.packet_id()),
@@ -210,6 +211,11 @@ GroupPlace read(FieldReader& fields, const pb::GroupPlace& from) {
           static_cast<mqtt::ShareStrategy>(from.strategy())};
 }
 
+Cutoff read(FieldReader& fields, const pb::Cutoff& from) {
+  return {NodeId(from.node()), fields.narrow<ShardId>(from.shard()), Epoch(from.connections()),
+          Epoch(from.registered()), from.given_up()};
+}
+
 RetainedPosition read(FieldReader& fields, pb::RetainedPosition& from) {
   fields.expect(from.threads() != 0 && from.threads() <= UINT16_MAX && from.thread() <= UINT16_MAX);
   return {static_cast<std::uint16_t>(from.threads()), static_cast<std::uint16_t>(from.thread()),
@@ -226,13 +232,13 @@ Subscribe::One read(FieldReader& fields, pb::Subscription& from) {
            .retained_pending = from.retained_pending(),
            .retained_since = {},
            .group = from.has_group() ? std::optional(read(fields, from.group())) : std::nullopt,
-           .retained_read = read_positions(fields, *from.mutable_retained_read()),
+           .retained_read = read_each(fields, *from.mutable_retained_read()),
            .is_barred = from.is_barred()}};
 }
 
 PublishBatch read(FieldReader& fields, pb::PublishBatch& from) {
   return {fields.lane(from.lane()), LaneSequence(from.first_sequence()),
-          std::move(*from.mutable_messages())};
+          std::move(*from.mutable_messages()), from.cutoffs_sum()};
 }
 
 std::optional<Command> read(FieldReader& fields, pb::Command& from) {

@@ -82,6 +82,7 @@ class Writer {
     to.set_dead_letters(open.choices.dead_letters);
     to.set_takes_nothing(open.choices.takes_nothing);
     write_login(to, open.login);
+    to.set_yields_after(open.yields_after.value());
   }
   void operator()(const Renew& renew) {
     set_owned(*to_.mutable_renew(), renew.by);
@@ -196,7 +197,7 @@ class Writer {
     to.set_messages(std::move(batch.messages));
     to.set_last(batch.last);
     to.set_number(batch.number);
-    write_positions(*to.mutable_read(), batch.read);
+    write_each(*to.mutable_read(), batch.read);
   }
   void operator()(GroupAssign& assign) {
     pb::GroupAssign& to = *to_.mutable_group_assign();
@@ -233,6 +234,14 @@ void write(pb::GroupPlace& to, const GroupPlace& group) {
   to.set_strategy(static_cast<std::uint32_t>(group.strategy));
 }
 
+void write(pb::Cutoff& to, const Cutoff& cutoff) {
+  to.set_node(cutoff.node.value());
+  to.set_shard(cutoff.shard.value());
+  to.set_connections(cutoff.connections.value());
+  to.set_registered(cutoff.registered.value());
+  to.set_given_up(cutoff.given_up);
+}
+
 void write(pb::RetainedPosition& to, const RetainedPosition& position) {
   to.set_threads(position.threads);
   to.set_thread(position.thread);
@@ -250,13 +259,14 @@ void write(pb::Subscription& to, Subscribe::One& one) {
   to.set_all_topics_allowed(one.options.all_topics_allowed);
   to.set_identifier(one.options.identifier);
   to.set_retained_pending(one.options.retained_pending);
-  write_positions(*to.mutable_retained_read(), one.options.retained_read);
+  write_each(*to.mutable_retained_read(), one.options.retained_read);
   to.set_is_barred(one.options.is_barred);
 }
 
 void write(pb::PublishBatch& to, PublishBatch& batch) {
   to.set_lane(text_of(batch.lane));
   to.set_first_sequence(batch.first.value());
+  to.set_cutoffs_sum(batch.cutoffs_sum);
   to.set_messages(std::move(batch.messages));
 }
 

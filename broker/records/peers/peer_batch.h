@@ -50,6 +50,8 @@ struct LaneStatus {
   LaneId lane;
   LaneSequence sequence;
   bool is_taken = true;
+  // If there are any, the batch is refused because its process has not applied these (P-27).
+  Cutoffs cutoffs = {};
 };
 
 // Allows a process to own sessions of a shard and to rely on its routes for a few more seconds
@@ -184,6 +186,9 @@ struct PeerBatch {
   std::vector<GroupHint> group_hints;
   // An edge node has closed its last client, and uses no lease again. A storage node sends it back.
   bool is_farewell = false;
+
+  // The cutoffs that the writer has learnt since its last batch. They are read first (P-27).
+  Cutoffs cutoffs;
 
   // Returns true if the peer batch has no content and only shows that its writer is alive.
   [[nodiscard]] bool empty() const {

@@ -188,7 +188,8 @@ class PeerBatchReader {
     }
     for (const pb::LaneStatus& news : from.lanes()) {
       peer_batch.lanes.push_back({shard(news.shard()), fields_.lane(news.lane()),
-                                  LaneSequence(news.sequence()), news.is_taken()});
+                                  LaneSequence(news.sequence()), news.is_taken(),
+                                  cutoffs_in(news)});
     }
     peer_batch.answers.reserve(static_cast<std::size_t>(from.answers_size()));
     for (pb::Answer& answer : *from.mutable_answers()) {
@@ -291,6 +292,13 @@ class PeerBatchReader {
                    from.content().size() ==
                        (kind == PayloadNote::Kind::kPiece ? ref->size_of(from.piece()) : 0));
     return {kind, ref.value_or(PayloadRef()), from.piece(), std::move(*from.mutable_content())};
+  }
+
+  Cutoffs cutoffs_in(const auto& from) {
+    Cutoffs all = read_each(fields_, from.cutoffs());
+    fields_.expect(
+        std::ranges::all_of(all, [&](const Cutoff& one) { return check_.is_there(one.shard); }));
+    return all;
   }
 
   LaneId lane(const std::string& bytes) { return fields_.lane(bytes); }
@@ -443,7 +451,8 @@ Result<PeerBatch, RecordError> decode_peer_batch(ByteView bytes, std::uint16_t s
                        .written = duration(from->written_ms()),
                        .knows_version = from->knows_version(),
                        .drain_request = from->drain_request(),
-                       .drained = from->drained()};
+                       .drained = from->drained(),
+                       .cutoffs = reader.cutoffs_in(*from)};
   reader.read_questions(*from, peer_batch);
   reader.read_answers(*from, peer_batch);
   reader.read_outlines(*from, peer_batch);

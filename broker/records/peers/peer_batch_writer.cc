@@ -154,6 +154,7 @@ class AnswerWriter {
   void operator()(const MoveClients& /*move*/) const { CHECK(false); }
   void operator()(const WillToMatch& /*will*/) const { CHECK(false); }
   void operator()(const ConnectionLost& /*lost*/) const { CHECK(false); }
+  void operator()(const CutOff& /*cut*/) const { CHECK(false); }
   void operator()(const RoutesSwept& /*swept*/) const { CHECK(false); }
   void operator()(const PiecesAllowed& /*allowed*/) const { CHECK(false); }
 
@@ -229,6 +230,7 @@ void write_answers(pb::PeerBatch& to, PeerBatch& peer_batch, bool shares_message
     one.set_lane(text_of(news.lane));
     one.set_sequence(news.sequence.value());
     one.set_is_taken(news.is_taken);
+    write_each(*one.mutable_cutoffs(), news.cutoffs);
   }
   SameMessages same;
   for (Answers::One& answer : peer_batch.answers) {
@@ -396,6 +398,7 @@ Bytes encode(PeerBatch peer_batch, bool shares_messages) {
   to.set_knows_version(peer_batch.knows_version);
   to.set_drain_request(peer_batch.drain_request);
   to.set_drained(peer_batch.drained);
+  write_each(*to.mutable_cutoffs(), peer_batch.cutoffs);
   if (peer_batch.node_routes.version > 0) {
     write(*to.mutable_node_routes(), peer_batch.node_routes);
   }

@@ -84,6 +84,12 @@ Bytes Keys::lane(const LaneId& lane) const {
   return key;
 }
 
+Bytes Keys::cutoff(NodeId node, ShardId shard) const {
+  Bytes key = of('u', node.value());
+  put_big_endian(key, shard.value(), 2);
+  return key;
+}
+
 Bytes Keys::destination(const Destination& destination) const {
   Bytes key = of('d');
   put_destination(key, destination);

@@ -9,6 +9,7 @@
 //             'l' lane, 16 bytes                          → LaneRow
 //             'd' destination                             → LaneRow: the last sequence sent to it
 //             'o' destination, sequence u64               → OutboxRow
+//             'u' node u64, shard u16                     → Cutoff
 //             'v' will u64                                → DueWillRow
 //   session   's' session u64                             → SessionRow
 //             'f' session u64, filter                     → SubscriptionRow
@@ -50,6 +51,8 @@ class Keys {
   [[nodiscard]] Bytes lost_attachment(Attachment attachment) const;
   [[nodiscard]] Bytes lanes() const;
   [[nodiscard]] Bytes lane(const LaneId& lane) const;
+  [[nodiscard]] Bytes cutoffs() const { return of('u'); }
+  [[nodiscard]] Bytes cutoff(NodeId node, ShardId shard) const;
   [[nodiscard]] Bytes destinations() const;
   [[nodiscard]] Bytes destination(const Destination& destination) const;
   [[nodiscard]] Bytes outbox() const;

@@ -156,6 +156,21 @@ Result<LaneRow, RecordError> decode_lane(ByteView bytes) {
                  from->is_witness() ? as_witness : Witnessing::kNo};
 }
 
+Bytes encode(const Cutoff& row) {
+  pb::Cutoff to;
+  write(to, row);
+  return bytes_of(to);
+}
+
+Result<Cutoff, RecordError> decode_cutoff(ByteView bytes) {
+  const auto from = parse<pb::Cutoff>(bytes);
+  if (!from || !fits_u16(from->shard())) {
+    return fail(RecordError::kMalformed);
+  }
+  FieldReader fields;
+  return read(fields, *from);
+}
+
 Bytes encode(const SessionRow& row) {
   pb::SessionRow to;
   to.set_tenant(row.tenant.value());
@@ -283,7 +298,7 @@ Bytes encode(const SubscriptionRecord& row) {
   to.set_identifier(row.identifier);
   to.set_retained_pending(row.retained_pending);
   to.set_retained_since(row.retained_since.value());
-  write_positions(*to.mutable_retained_read(), row.retained_read);
+  write_each(*to.mutable_retained_read(), row.retained_read);
   if (row.group) {
     write(*to.mutable_group(), *row.group);
   }
@@ -298,7 +313,7 @@ Result<SubscriptionRecord, RecordError> decode_subscription(ByteView bytes) {
   }
   FieldReader fields;
   const auto group = from->has_group() ? std::optional(read(fields, from->group())) : std::nullopt;
-  auto retained_read = read_positions(fields, *from->mutable_retained_read());
+  auto retained_read = read_each(fields, *from->mutable_retained_read());
   if (!fields.ok()) {
     return fail(RecordError::kMalformed);
   }

@@ -13,6 +13,7 @@ namespace godwit::records {
 [[nodiscard]] Bytes encode(const ShardRow& row);
 [[nodiscard]] Bytes encode(const AttachmentRow& row);
 [[nodiscard]] Bytes encode(const LaneRow& row);
+[[nodiscard]] Bytes encode(const Cutoff& row);
 [[nodiscard]] Bytes encode(const SessionRow& row);
 [[nodiscard]] Bytes encode(const SubscriptionRecord& row);
 [[nodiscard]] Bytes encode(const MemberRow& row);
@@ -35,6 +36,7 @@ struct BlockView {
 [[nodiscard]] Result<ShardRow, RecordError> decode_shard(ByteView bytes);
 [[nodiscard]] Result<AttachmentRow, RecordError> decode_attachment(ByteView bytes);
 [[nodiscard]] Result<LaneRow, RecordError> decode_lane(ByteView bytes);
+[[nodiscard]] Result<Cutoff, RecordError> decode_cutoff(ByteView bytes);
 [[nodiscard]] Result<SessionRow, RecordError> decode_session(ByteView bytes);
 [[nodiscard]] Result<SubscriptionRecord, RecordError> decode_subscription(ByteView bytes);
 [[nodiscard]] Result<MemberRow, RecordError> decode_member(ByteView bytes);

@@ -34,13 +34,27 @@ void Shard::operator()(const records::Attach& attach) {
   const Attachment attachment(entry_.index);
   const records::AttachmentRow row{attach.node, attach.process, outboxes_.next(attach.node)};
   for (const Attachment ended : lanes_.attach(attachment, row, counters_.time)) {
-    lanes_.detach(ended);
-    end_lost_connections();
+    detach(ended);
   }
   if (attach.expiry_seconds_max) {
     limit_expiry(*attach.expiry_seconds_max);
   }
   entry_.tell(*lanes_.find(attach.process));
+}
+
+// No later connection has a lower epoch than the next one, not even that of a registered client.
+void Shard::detach(Attachment attachment) {
+  if (entry_.is_level_4) {
+    raise({lanes_.attachments().at(attachment).node, setup_.shard, next_epoch()});
+  }
+  lanes_.detach(attachment);
+  end_lost_connections();
+}
+
+void Shard::raise(const records::Cutoff& cutoff) {
+  if (lanes_.raise(cutoff)) {
+    entry_.tell(cutoff);
+  }
 }
 
 // A connected session keeps the interval that its CONNACK has granted. Sessions that are now
@@ -79,8 +93,7 @@ void Shard::operator()(const records::OwnerLost& lost) {
   }
   // The node's clients are no longer connected, so no message waits for them any more (P-21).
   const NodeId node = found->second.node;
-  lanes_.detach(lost.attachment);
-  end_lost_connections();
+  detach(lost.attachment);
   (*this)(records::OutboxDone{node, outboxes_.last(node)});
 }
 

@@ -36,6 +36,10 @@ std::uint32_t copies_of(const MessageRecord& message, Sessions& sessions) {
 void Shard::operator()(const records::PublishBatch& batch) {
   const auto last = lanes_.last(batch.lane);
   const LaneSequence expected = records::after(last.value_or(LaneSequence(0)));
+  if (records::Cutoffs missed = lanes_.missed_by(batch); !missed.empty()) {
+    entry_.tell(LaneRefused{batch.lane, expected, false, std::move(missed)});
+    return;
+  }
   if (!last || (batch.first > expected && !planted(Mutant::kTakesLaneGaps))) {
     rare_branch<"a lane batch comes too early">();
     entry_.tell(LaneRefused{batch.lane, expected, !last});
@@ -80,10 +84,10 @@ void Shard::operator()(const records::PublishBatch& batch) {
 void Shard::operator()(const records::PublishSlice& slice) {
   const records::PublishBatch& batch = slice.batch;
   const auto last = lanes_.last(batch.lane);
-  if (!last || batch.first != records::after(*last)) {
+  if (!last || batch.first != records::after(*last) || !lanes_.missed_by(batch).empty()) {
     rare_branch<"a slice is repeated or too early">();
     if (slice.last) {
-      (*this)(batch);  // This answers the repeat or the gap, and publishes nothing.
+      (*this)(batch);  // This answers the repeat, gap or cutoff, and publishes nothing.
     }
     return;
   }

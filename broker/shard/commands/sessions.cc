@@ -304,11 +304,13 @@ void Shard::end_connection(DurableSession& session, bool keeps_will) {
   }
 }
 
+Epoch Shard::next_epoch() const {
+  return std::max(records::after(counters_.last_epoch),
+                  Epoch(setup_.is_clustered ? entry_.index * kEpochsAnEntry : 0));
+}
+
 void Shard::raise_epoch(DurableSession& session) {
-  counters_.last_epoch = records::after(counters_.last_epoch);
-  if (setup_.is_clustered) {
-    counters_.last_epoch = std::max(counters_.last_epoch, Epoch(entry_.index * kEpochsAnEntry));
-  }
+  counters_.last_epoch = next_epoch();
   session.row.epoch = counters_.last_epoch;
   session.row.retained_taken = 0;
 }

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "broker/session/session_key.h"
+#include "broker/shard/mutant.h"
 
 namespace godwit::shard {
 
@@ -15,6 +16,11 @@ records::Entry last_entry(const Shard& shard, const ModeChange& change) {
   }
   for (const NodeId node : shard.lanes().enrolled()) {
     entry.commands.emplace_back(records::Enrolment{node, records::Enrolment::Step::kRelease});
+  }
+  for (const NodeId node : shard.lanes().cutoffs().nodes()) {
+    if (!planted(Mutant::kCutoffsSurviveRestore)) {
+      entry.commands.emplace_back(records::Enrolment{node, records::Enrolment::Step::kForget});
+    }
   }
   return entry;
 }

@@ -22,7 +22,8 @@ struct ModeChange {
 
 using GroupSet = std::set<std::pair<TenantId, records::GroupId>>;
 
-// Returns the last entry of the former mode. It ends all attachments, because node ids begin anew.
+// Returns the last entry of the former mode. It ends all attachments and cutoffs, because node ids
+// begin anew, and the epochs of a restored shard may lie below a cutoff.
 [[nodiscard]] records::Entry last_entry(const Shard& shard, const ModeChange& change);
 
 // Returns an entry that removes the name of each connector's queue. A state that has lost entries

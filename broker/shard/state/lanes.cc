@@ -139,6 +139,31 @@ void Lanes::note_enrolment(const records::LaneRow& row) {
   note(dismissed_, row.witnessing == Witnessing::kDismissed);
 }
 
+void Lanes::forget(NodeId node) {
+  remove_former_lanes({.node = node});
+  for (const records::Cutoff& one : cutoffs_.of(node)) {
+    writer_.remove(Table::kShard, keys_.cutoff(node, one.shard));
+  }
+  cutoffs_.forget(node);
+}
+
+bool Lanes::raise(const records::Cutoff& cutoff) {
+  const bool is_new = cutoffs_.raise(cutoff);
+  if (is_new) {
+    writer_.put(Table::kShard, keys_.cutoff(cutoff.node, cutoff.shard),
+                records::encode(cutoffs_.find(cutoff.node, cutoff.shard)));
+  }
+  return is_new;
+}
+
+records::Cutoffs Lanes::missed_by(const records::PublishBatch& batch) const {
+  const auto lane = lanes_.find(batch.lane);
+  const bool has_missed = lane != lanes_.end() && !records::is_shard_lane(batch.lane) &&
+                          cutoffs_.sum_of(lane->second.node) != batch.cutoffs_sum &&
+                          !planted(Mutant::kTakesCutOff);
+  return has_missed ? cutoffs_.of(lane->second.node) : records::Cutoffs();
+}
+
 std::optional<LaneSequence> Lanes::last(const LaneId& lane) const {
   const auto found = lanes_.find(lane);
   if (found != lanes_.end()) {
@@ -181,6 +206,8 @@ void Lanes::take(const LaneId& lane, LaneSequence last, records::ShardTime now) 
 }
 
 void Lanes::load() {
+  reader_.read_all(Table::kShard, keys_.cutoffs(), &records::decode_cutoff,
+                   [&](ByteView /*key*/, const records::Cutoff& row) { cutoffs_.raise(row); });
   reader_.read_all(Table::kShard, keys_.attachments(), &records::decode_attachment,
                    [&](ByteView key, const records::AttachmentRow& row) {
                      attachments_[records::attachment_of(key)] = row;

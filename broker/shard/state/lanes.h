@@ -51,7 +51,8 @@ class Lanes {
 
   // Returns the nodes that have a lane, attached or not.
   [[nodiscard]] std::vector<NodeId> nodes() const;
-  void forget(NodeId node) { remove_former_lanes({.node = node}); }
+  // Removes the node's lane and cutoffs.
+  void forget(NodeId node);
   // An enrolment outlasts the node's attachments and processes (records::Enrolment).
   [[nodiscard]] const std::set<NodeId>& enrolled() const { return enrolled_; }
   // Returns the enrolled nodes that some node may take for witnesses.
@@ -64,6 +65,13 @@ class Lanes {
   // Returns all such witnesses if `node` is attached and enrolled, and otherwise none.
   [[nodiscard]] std::vector<NodeId> witnesses_for(NodeId node) const;
   void set_enrolled(NodeId node, bool is_enrolled, records::Witnessing witnessing);
+
+  // The cutoffs of a node outlast its processes (P-27).
+  [[nodiscard]] const records::CutoffTable& cutoffs() const { return cutoffs_; }
+  // Returns whether the cutoff is new.
+  bool raise(const records::Cutoff& cutoff);
+  // Returns the cutoffs of the batch's node, unless its process has applied them all.
+  [[nodiscard]] records::Cutoffs missed_by(const records::PublishBatch& batch) const;
 
   // Returns the last accepted sequence of a lane, or nothing if the lane has no row. A shard needs
   // no attachment: its lane begins with its first message.
@@ -96,6 +104,7 @@ class Lanes {
   std::map<records::Attachment, records::AttachmentRow> attachments_;
   std::map<records::Attachment, NodeId> lost_;
   std::map<records::LaneId, Lane> lanes_;
+  records::CutoffTable cutoffs_;
   std::set<NodeId> enrolled_;
   std::set<NodeId> witnesses_;
   std::set<NodeId> dismissed_;

@@ -49,7 +49,8 @@ std::optional<records::PublishBatch> Lane::next_batch(std::size_t bytes_max, Ins
   if (!has_unsent()) {
     return std::nullopt;
   }
-  records::PublishBatch batch{.lane = id_, .first = records::after(first_, sent_)};
+  records::PublishBatch batch{
+      .lane = id_, .first = records::after(first_, sent_), .cutoffs_sum = cutoffs_.sum_of(node_)};
   const std::size_t end = sent_ + batch_messages_max();
   batch.messages.reserve(std::min(bytes_max, bytes_ / waiting_.size() * (end - sent_)));
   do {
@@ -102,25 +103,47 @@ void Lane::give_up(Publish& publish, Answers& answers) {
   publish.record = nothing;
 }
 
-void Lane::give_up(const IsGivenUp& is_given_up, Answers& answers) {
+bool Lane::give_up_if(const std::function<bool(const Publish&)>& is_it, Answers& answers) {
   std::set<records::ConnectionNumber> refused;
+  bool has_any = false;
   for (Waiting& one : waiting_) {
-    BigEndianReader reader(as_bytes(one.publish.record));
-    if (is_given_up(one.publish.from, records::take_record(reader).value())) {
+    if (is_it(one.publish)) {
       follow_refusals(one.publish, refused, answers);
       give_up(one.publish, answers);
+      has_any = true;
     }
+  }
+  return has_any;
+}
+
+void Lane::give_up(const IsGivenUp& is_given_up, Answers& answers) {
+  const auto is_it = [&](const Publish& one) {
+    BigEndianReader reader(as_bytes(one.record));
+    return is_given_up(one.from, records::take_record(reader).value());
+  };
+  give_up_if(is_it, answers);
+}
+
+bool Lane::give_up_awaited(Answers& answers) {
+  return give_up_if([](const Publish& one) { return one.token != Token(); }, answers);
+}
+
+void Lane::cut_off(const records::Cutoffs& cutoffs, Answers& answers) {
+  node_ = cutoffs.front().node;
+  if (std::ranges::count_if(cutoffs, [&](const auto& one) { return cutoffs_.raise(one); }) > 0) {
+    give_up_if([&](const Publish& one) { return one.token != Token() && shuts_out(one, answers); },
+               answers);
+    rewind();
   }
 }
 
-void Lane::give_up_awaited(Answers& answers) {
-  std::set<records::ConnectionNumber> refused;
-  for (Waiting& one : waiting_) {
-    if (one.publish.token != Token()) {
-      follow_refusals(one.publish, refused, answers);
-      give_up(one.publish, answers);
-    }
+bool Lane::shuts_out(const Publish& publish, Answers& answers) const {
+  if (!cutoffs_.find(node_, publish.author.home).covers(publish.author)) {
+    return false;
   }
+  rare_branch<"a publish is cut off">();
+  answers.tell(publish.from, records::CutOff{publish.author.connection});
+  return true;
 }
 
 bool Lane::has_any(const std::function<bool(std::string_view record)>& is_it) const {

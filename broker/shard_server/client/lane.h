@@ -40,8 +40,12 @@ class Lane {
   // An acknowledged message stays in the lane, and only its front stops waiting.
   using IsGivenUp = std::function<bool(ThreadIndex from, const records::MessageRecord&)>;
   void give_up(const IsGivenUp& is_given_up, Answers& answers);
-  // Does so with all messages for whose answer a front waits.
-  void give_up_awaited(Answers& answers);
+  // Does so with all messages for whose answer a front waits. Returns whether there was one.
+  bool give_up_awaited(Answers& answers);
+  // Takes the shard's cutoffs for this node, gives up what they cover, and resends the rest (P-27).
+  void cut_off(const records::Cutoffs& cutoffs, Answers& answers);
+  // Returns whether the publish must not enter the lane, and then has its connection closed.
+  [[nodiscard]] bool shuts_out(const Publish& publish, Answers& answers) const;
   [[nodiscard]] bool has_any(const std::function<bool(std::string_view record)>& is_it) const;
   // Sends (again) from `expected` on. Returns true if the shard has reported several times that it
   // lacks messages it had taken (after `godwit recover --accept-loss`, or by a false report). The
@@ -85,6 +89,7 @@ class Lane {
   // only, because a burst mostly goes to the same sessions.
   [[nodiscard]] std::size_t batch_messages_max() const;
   void give_up(Publish& publish, Answers& answers);
+  bool give_up_if(const std::function<bool(const Publish&)>& is_it, Answers& answers);
 
   records::LaneId id_;
   ReceiversOf receivers_of_;
@@ -96,6 +101,8 @@ class Lane {
   std::deque<Waiting> waiting_;
   std::size_t sent_ = 0;  // Number of messages in `waiting_` that are sent.
   std::size_t bytes_ = 0;
+  NodeId node_;  // It is 0 until there is a cutoff.
+  records::CutoffTable cutoffs_;
   bool is_suspended_ = false;
   int denials_ = 0;  // Reports of missing messages since the shard last took one.
 };

@@ -95,7 +95,8 @@ void ShardClient::append_to_lane(Publish publish, Instant now, Answers& answers)
     }
     answers.tell(publish.from, Refused{publish.token, reason});
   };
-  if (!has_begun_ || lane_.is_lost() || (is_down_ && publish.token != Token())) {
+  if (!has_begun_ || lane_.is_lost() || (is_down_ && publish.token != Token()) ||
+      (lane_.shuts_out(publish, answers) && !publish.is_acknowledged)) {
     refuse(Refusal::kUnavailable);
   } else if (publish.record.size() > limits_.record_bytes_max) {
     refuse(Refusal::kTooLarge);
@@ -118,11 +119,11 @@ void ShardClient::serve(std::optional<NodeId> leader, Answers& answers) {
 }
 
 // The client resends its QoS 2 publish, and the next leader has a due will matched again.
-void ShardClient::set_down(bool is_down, Answers& answers) {
+bool ShardClient::set_down(bool is_down, Answers& answers) {
   if (std::exchange(is_down_, is_down) || !is_down) {
-    return;
+    return false;
   }
-  lane_.give_up_awaited(answers);
+  const bool has_given_up = lane_.give_up_awaited(answers);
   for (auto one = asked_.begin(); one != asked_.end();) {
     const records::Command& command = one->second.request.command;
     if (std::holds_alternative<records::Qos2Receive>(command) ||
@@ -132,6 +133,7 @@ void ShardClient::set_down(bool is_down, Answers& answers) {
       ++one;
     }
   }
+  return has_given_up;
 }
 
 void ShardClient::attach_again(Answers& answers) {
@@ -371,6 +373,7 @@ void ShardClient::write_requests(std::vector<Request>& requests, Instant now, bo
     request.token = sent_;
     if (auto* open = std::get_if<records::Open>(&request.command)) {
       open->attachment = attachment_;
+      open->yields_after = asked.again ? open->yields_after : records::Epoch();
       if (asked.is_gone) {
         rare_branch<"an Open is sent for a client that has gone">();
         open->registered = kGone;

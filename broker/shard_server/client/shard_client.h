@@ -48,7 +48,8 @@ class ShardClient {
   [[nodiscard]] bool believes(NodeId node) const { return believed_ == node; }
   // While the shard is down and the node serves without it, new connections and all messages for
   // which a front would wait are refused. They would hold up the front's other clients.
-  void set_down(bool is_down, Answers& answers);
+  // Returns true if the lane has given up a publish.
+  bool set_down(bool is_down, Answers& answers);
   // Restarts with an attach request, because messages to or from the leader may be lost.
   void attach_again(Answers& answers);
   // Asks to attach again, unless the last attach request is recent. Call it when the lease to own

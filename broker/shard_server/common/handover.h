@@ -38,6 +38,7 @@ struct Handover {
   std::map<NodeId, records::PeerBatch> drafts;  // Only answers, attach replies and lanes are set.
   std::vector<records::LaneBatch> batches;      // From outboxes to other shards.
   std::vector<records::LaneStatus> statuses;    // To the outboxes of other shards.
+  records::Cutoffs cutoffs;                     // Applied entries have raised these.
   records::Answers late;                        // Only a planted bug uses it.
 };
 

@@ -107,6 +107,9 @@ enum class Mutant : std::uint32_t {
   kTakesBehindRefused = 706,   // A full lane refuses a publish, and takes the next one.
   kOnlyLeaderCounts = 707,     // What a former leader's last entries drop is not counted.
   kRelaysSwap = 708,           // A message follows a later one that came through another relay.
+  kCutoffsStayAtHome = 711,    // Peer batches carry no cutoffs.
+  kTrustsUnreported = 712,     // A new leader cuts off no clients of a node that it has not heard.
+  kGivesUpSilently = 713,      // A lane gives publishes up, and their shard may still take them.
 };
 
 }  // namespace godwit::shard_server

@@ -19,9 +19,13 @@ Leadership::Leadership(const Needs& needs, raft::LogIndex last, Instant now)
       knows_clients_(!needs.identity.is_clustered),
       granted_leases_(now),
       proposals_(needs.limits, needs.lane),
-      registrar_(needs.identity, needs.rules, needs.replica, processes_, proposals_),
+      registrar_(needs.identity, needs.rules, needs.replica, processes_, proposals_, needs.cutoffs),
       replies_(needs.identity.node, needs.replica, processes_, granted_leases_) {
   processes_.add(needs.identity.node, needs.identity.process, {});
+  std::uint64_t from_the_start = 0;
+  for (const records::Cutoff& cutoff : shard().lanes().cutoffs().take_news(from_the_start)) {
+    needs.cutoffs.raise(cutoff);
+  }
   if (needs.rules.policy) {
     guard_.set_policy(*needs.rules.policy);
   }
@@ -143,6 +147,7 @@ void Leadership::admit(const std::function<bool(NodeId)>& is_reached, bool has_l
     return;
   }
   knows_clients_ = true;
+  registrar_.go_on_without_reports();
   for (Early& early : std::exchange(early_, {})) {
     request(std::move(early.request), early.asker, has_lease, answers);
   }
@@ -186,6 +191,9 @@ bool Leadership::is_due(Instant now) const {
 }
 
 void Leadership::complete(records::Entry& entry) {
+  entry.cutoffs = needs_.cutoffs.take_news(cutoffs_logged_);
+  std::erase_if(entry.cutoffs,
+                [&](const auto& one) { return shard().lanes().cutoffs().includes(one); });
   for (records::Command& command : entry.commands) {
     auto* opens = std::get_if<records::Open>(&command);
     // The Open of a client that has gone has such an epoch too. Without its choices, the session of
@@ -193,6 +201,9 @@ void Leadership::complete(records::Entry& entry) {
     if (opens != nullptr && opens->registered != records::Epoch() &&
         !shard::is_of_connector(*opens)) {
       opens->choices = {};  // A client with choices is registered only below their feature level.
+    }
+    if (opens != nullptr) {
+      opens->yields_after = {};
     }
     if (opens != nullptr && opens->attachment == records::Attachment()) {
       opens->attachment = attachment_;
@@ -269,7 +280,7 @@ void Leadership::dismiss_lost_owners(const LengthOf& length_of, Instant now) {
         processes_.leave(row.node);
       }
       processes_.leave(attachment);
-      registrar_.leave(row.node);
+      registrar_.lose(row.node);
     }
   }
 }

@@ -29,7 +29,8 @@ class Leadership {
     const ServerLimits& limits;
     const LeaderRules& rules;
     const ShardReplica& replica;
-    Lane& lane;  // The lane from this process to the shard.
+    Lane& lane;                     // The lane from this process to the shard.
+    records::CutoffTable& cutoffs;  // All that this process knows.
   };
   // `last` is the last index of the log.
   Leadership(const Needs& needs, raft::LogIndex last, Instant now);
@@ -125,6 +126,7 @@ class Leadership {
   const raft::LogIndex leads_from_;
   const Instant since_;
   records::Attachment attachment_;
+  std::uint64_t cutoffs_logged_ = 0;  // A cursor in the table of the process.
   bool knows_clients_;
   std::vector<Early> early_;  // Opens that arrived before this leader knew the clients.
   AttachedProcesses processes_;

@@ -40,6 +40,13 @@ std::optional<records::SessionEvent> Registrar::answer_of(const Open& open,
   if (there != nullptr && there->is_connector() != shard::is_of_connector(open)) {
     return records::OpenRefused{open.attachment, open.connection, OpenRefusal::kNotAuthorized};
   }
+  if (is_overtaken(open, there)) {
+    return records::OpenRefused{open.attachment, open.connection, OpenRefusal::kAttachmentEnded};
+  }
+  // P-27: the client may have come from one of these nodes, where nothing will fence it.
+  if (there == nullptr) {
+    cut_off(unreported_);
+  }
   // A pending will of this client must come first, so its Open goes through the log (P-22).
   if (is_clean(open) && there == nullptr && open.registered == Epoch() &&
       !opening_.contains(open.client_hash) &&
@@ -60,6 +67,30 @@ std::optional<records::SessionEvent> Registrar::answer_of(const Open& open,
   return std::nullopt;
 }
 
+bool Registrar::is_overtaken(const Open& open, const shard::DurableSession* there) const {
+  if (open.yields_after == Epoch() || open.registered != Epoch()) {
+    return false;
+  }
+  if (const Client* other = find(open.client_hash)) {
+    return !is_same(other->open, open) && other->open.registered > open.yields_after;
+  }
+  return there != nullptr && there->connected() && may_open(there->row.attachment) &&
+         !is_open(open, *there) && there->row.epoch > open.yields_after;
+}
+
+Epoch Registrar::next_epoch() const {
+  return records::after(std::max({last_epoch_, replica_.shard().last_epoch(),
+                                  Epoch(replica_.applied().value() * shard::kEpochsAnEntry)}));
+}
+
+void Registrar::cut_off(std::set<NodeId>& nodes) {
+  for (const NodeId node : std::exchange(nodes, {})) {
+    if (identity_.has_cutoffs() && !planted(Mutant::kTrustsUnreported)) {
+      cutoffs_.raise({.node = node, .shard = replica_.shard().id(), .registered = next_epoch()});
+    }
+  }
+}
+
 Epoch Registrar::register_client(const Open& open, NodeId node, bool has_lease) {
   if (const Client* known = find(open.client_hash)) {
     return is_same(known->open, open) ? known->open.registered : Epoch();
@@ -68,11 +99,11 @@ Epoch Registrar::register_client(const Open& open, NodeId node, bool has_lease) 
     return {};
   }
   const std::uint64_t index = replica_.applied().value();
-  const Epoch epoch = records::after(
-      std::max({last_epoch_, replica_.shard().last_epoch(), Epoch(index * shard::kEpochsAnEntry)}));
+  const Epoch epoch = next_epoch();
   if (epoch >= Epoch((index + 1) * shard::kEpochsAnEntry)) {
     return {};  // The epochs of this entry are used up, so the Open goes through the log.
   }
+  cut_off(lost_);  // The entries that do so may not be applied yet.
   last_epoch_ = epoch;
   Open registered = open;
   registered.number = 0;  // This Open may reach the log after Opens with higher numbers.
@@ -131,7 +162,22 @@ void Registrar::leave(const records::Unregistered& client) {
 }
 
 void Registrar::leave(NodeId node) {
+  unreported_.erase(node);
+  lost_.erase(node);
   std::erase_if(clients_, [&](const auto& one) { return one.second.node == node; });
+}
+
+void Registrar::lose(NodeId node) {
+  leave(node);
+  lost_.insert(node);
+}
+
+void Registrar::go_on_without_reports() {
+  for (const auto& [attachment, row] : replica_.shard().lanes().attachments()) {
+    if (processes_.attachment_of(row.node) == records::Attachment()) {
+      unreported_.insert(row.node);
+    }
+  }
 }
 
 void Registrar::take_over(NodeId node, std::vector<Open> clients, Answers& answers) {
@@ -146,6 +192,11 @@ void Registrar::take_over(NodeId node, std::vector<Open> clients, Answers& answe
     if (there != nullptr || !may_open(open.attachment) ||
         (other != nullptr && other->open.registered > open.registered)) {
       displace(node, open, answers);
+      continue;
+    }
+    if (open.registered < cutoffs_.find(node, replica_.shard().id()).registered) {
+      const records::OpenRefused over{open.attachment, open.connection};
+      answers.tell(thread_of(open.connection), Told{replica_.shard().id(), over}, node);
       continue;
     }
     if (other != nullptr) {

@@ -31,12 +31,13 @@ namespace godwit::shard_server {
 class Registrar {
  public:
   Registrar(const ServerIdentity& identity, const LeaderRules& rules, const ShardReplica& replica,
-            AttachedProcesses& processes, Proposals& proposals)
+            AttachedProcesses& processes, Proposals& proposals, records::CutoffTable& cutoffs)
       : identity_(identity),
         rules_(rules),
         replica_(replica),
         processes_(processes),
-        proposals_(proposals) {}
+        proposals_(proposals),
+        cutoffs_(cutoffs) {}
 
   // Returns true if the attachment exists and is not being ended.
   [[nodiscard]] bool may_open(records::Attachment attachment) const {
@@ -61,8 +62,10 @@ class Registrar {
   void take_over(NodeId node, std::vector<records::Open> clients, Answers& answers);
   // Removes a client that has disconnected, unless a newer connection of it is registered by now.
   void leave(const records::Unregistered& client);
-  // Removes all clients of a node.
-  void leave(NodeId node);
+  // Removes all clients of a node, because the end of its attachment is proposed.
+  void lose(NodeId node);
+  // Notes that Opens are decided from now on, although some nodes may not have named their clients.
+  void go_on_without_reports();
 
  private:
   struct Client {
@@ -71,6 +74,13 @@ class Registrar {
   };
 
   [[nodiscard]] const Client* find(std::uint64_t client_hash) const;
+  void leave(NodeId node);
+  [[nodiscard]] records::Epoch next_epoch() const;
+  // Cuts off the registered clients of these nodes, and empties the set.
+  void cut_off(std::set<NodeId>& nodes);
+  // Returns whether the Open is resent, and its client has connected again since.
+  [[nodiscard]] bool is_overtaken(const records::Open& open,
+                                  const shard::DurableSession* there) const;
   // Registers a client, replacing any other connection with the same client id.
   void add(NodeId node, records::Open open);
   // Registers the client and returns its epoch, or 0 if it cannot be registered.
@@ -85,6 +95,10 @@ class Registrar {
   const ShardReplica& replica_;
   AttachedProcesses& processes_;
   Proposals& proposals_;
+  records::CutoffTable& cutoffs_;
+  // These nodes may have registered clients that are not in `clients_`.
+  std::set<NodeId> unreported_;
+  std::set<NodeId> lost_;
   access::SharedGrants grants_;
   std::unordered_map<std::uint64_t, Client> clients_;  // By the hash of the client id.
   records::Epoch last_epoch_;                          // Epoch of the newest registered client.

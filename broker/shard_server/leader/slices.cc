@@ -7,6 +7,11 @@
 namespace godwit::shard_server {
 namespace {
 
+records::PublishBatch part_of(const records::PublishBatch& batch, records::LaneSequence first,
+                              std::size_t begin, std::size_t end) {
+  return {batch.lane, first, batch.messages.substr(begin, end - begin), batch.cutoffs_sum};
+}
+
 void add_slices(const records::PublishBatch& message, const std::vector<shard::Receiver>& receivers,
                 std::size_t sessions_max, std::vector<records::Command>& commands) {
   std::vector<records::SessionNumber> numbers;
@@ -45,14 +50,11 @@ std::vector<records::Command> cut_broadcast(const records::PublishBatch& batch, 
     }
     const std::size_t end = reader.offset();
     if (begin > 0) {
-      commands.emplace_back(
-          records::PublishBatch{batch.lane, batch.first, batch.messages.substr(0, begin)});
+      commands.emplace_back(part_of(batch, batch.first, 0, begin));
     }
-    add_slices({batch.lane, sequence, batch.messages.substr(begin, end - begin)}, receivers,
-               sessions_max, commands);
+    add_slices(part_of(batch, sequence, begin, end), receivers, sessions_max, commands);
     if (reader.left() > 0) {
-      commands.emplace_back(
-          records::PublishBatch{batch.lane, records::after(sequence), batch.messages.substr(end)});
+      commands.emplace_back(part_of(batch, records::after(sequence), end, batch.messages.size()));
     }
     break;
   }
@@ -75,7 +77,7 @@ std::vector<records::PublishBatch> cut_by_receivers(const records::PublishBatch&
       static_cast<void>(records::take_record(reader).value());
     }
     if (begin > 0 || reader.left() > 0) {
-      parts.push_back({batch.lane, first, batch.messages.substr(begin, reader.offset() - begin)});
+      parts.push_back(part_of(batch, first, begin, reader.offset()));
     }
     first = records::after(first, count);
   }

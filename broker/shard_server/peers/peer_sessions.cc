@@ -64,6 +64,7 @@ void PeerSessions::Partner::begin_anew() {
     ++ours;
     is_heard = false;
   }
+  cutoffs_told = 0;
   unsent.clear();
   unread.clear();
   unread_bytes = 0;
@@ -229,6 +230,9 @@ PeerBatch PeerSessions::write(Partner& partner, PeerBatch peer_batch) const {
   peer_batch.to = partner.process;
   peer_batch.hears = partner.is_over ? 0 : partner.theirs;
   peer_batch.has_read = partner.read;
+  if (partner.is_heard && !planted(Mutant::kCutoffsStayAtHome)) {
+    peer_batch.cutoffs = cutoffs_.take_news(partner.cutoffs_told);
+  }
   if (const std::size_t bytes = weight_of(peer_batch); bytes > 0) {
     partner.unread.push_back({peer_batch.number, bytes});
     partner.unread_bytes += bytes;

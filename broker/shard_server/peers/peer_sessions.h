@@ -77,6 +77,8 @@ class PeerSessions {
   // Checks a relayed message. Returns false if it must be dropped, because something newer from its
   // writer may have been read. Once it is accepted, the writer's older direct batches are ignored.
   [[nodiscard]] bool hear(const records::Relayed& message);
+  // Returns all cutoffs that this process knows. Each peer batch takes the new ones along (P-27).
+  [[nodiscard]] records::CutoffTable& cutoffs() { return cutoffs_; }
   // Begins a new peer session, because a peer batch to that node may be lost.
   void lost(NodeId node);
 
@@ -95,13 +97,14 @@ class PeerSessions {
  private:
   struct Partner {
     records::PeerBatch draft;
-    std::uint64_t ours = 1;     // The peer epoch in which this side writes.
-    std::uint64_t written = 0;  // Number of peer batches written in `ours`.
-    bool is_heard = false;      // The peer has read the first peer batch of `ours`.
-    records::LaneId process;    // The peer's process.
-    std::uint64_t theirs = 0;   // The peer epoch in which the peer writes; 0 after a gap.
-    std::uint64_t read = 0;     // Number of peer batches read in `theirs`.
-    std::uint64_t relayed = 0;  // The highest number of a relayed message of that process.
+    std::uint64_t ours = 1;          // The peer epoch in which this side writes.
+    std::uint64_t written = 0;       // Number of peer batches written in `ours`.
+    bool is_heard = false;           // The peer has read the first peer batch of `ours`.
+    records::LaneId process;         // The peer's process.
+    std::uint64_t theirs = 0;        // The peer epoch in which the peer writes; 0 after a gap.
+    std::uint64_t read = 0;          // Number of peer batches read in `theirs`.
+    std::uint64_t relayed = 0;       // The highest number of a relayed message of that process.
+    std::uint64_t cutoffs_told = 0;  // A cursor in the table, for this peer session.
     Delay delay;
     bool is_over = false;      // A relayed message is newer than all peer batches of `theirs`.
     bool owes_answer = false;  // The peer waits to learn whether its batches are read.
@@ -128,6 +131,7 @@ class PeerSessions {
 
   const records::LaneId self_;
   std::map<NodeId, Partner> partners_;
+  records::CutoffTable cutoffs_;
   records::PeerBatch dropped_;
 };
 

@@ -9,6 +9,9 @@
 namespace godwit::shard_server {
 
 void AnswerRouter::take_over(Handover& handover) {
+  for (const records::Cutoff& cutoff : std::exchange(handover.cutoffs, {})) {
+    send(cutoff);
+  }
   for (const auto& [client_hash, epoch] : std::exchange(handover.publishers, {})) {
     publisher_epochs_.hear(client_hash, epoch, shards_.now());
   }
@@ -44,6 +47,14 @@ void AnswerRouter::send(NodeId node, ThreadIndex to, Answer answer) {
     receive({to, std::move(answer)});
   } else {
     draft_for(node).answers.push_back({to, std::move(answer)});
+  }
+}
+
+void AnswerRouter::send(const records::Cutoff& cutoff) {
+  if (handover_ != nullptr) {
+    handover_->cutoffs.push_back(cutoff);
+  } else {
+    peer_sessions_.cutoffs().raise(cutoff);
   }
 }
 

@@ -41,53 +41,6 @@ std::optional<records::Attachment> own_attachment(Leadership* leadership, NodeId
 
 }  // namespace
 
-void LeaseExchange::guard_lanes(Instant now) {
-  const Leases::Review review = held_.review(now);
-  give_up(review.lost, std::nullopt);
-  if (!review.has_stale && stale_.empty()) {
-    return;
-  }
-  std::vector<bool> stale(review.has_stale ? shards_.size() : 0);
-  for (std::size_t shard = 0; shard < stale.size(); ++shard) {
-    stale[shard] = held_.is_stale(ShardId(static_cast<std::uint16_t>(shard)), now);
-  }
-  const bool has_changed = stale != stale_;
-  if (!has_changed && now < next_look_) {
-    return;
-  }
-  stale_ = std::move(stale);
-  const auto is_stale = [this](std::string_view record) { return is_under_stale_lease(record); };
-  for (KnownShard& known : shards_.known()) {
-    if (Lane& lane = known.client().lane(); has_changed || lane.is_suspended()) {
-      lane.set_suspended(review.has_stale && lane.has_any(is_stale));
-    }
-  }
-}
-
-bool LeaseExchange::is_under_stale_lease(std::string_view record) const {
-  BigEndianReader reader(as_bytes(record));
-  const std::uint64_t publisher = records::take_record(reader).value().publisher;
-  return publisher != 0 && stale_[publisher % stale_.size()];
-}
-
-void LeaseExchange::give_up(const std::vector<ShardId>& lost, std::optional<ThreadIndex> of_front) {
-  if (lost.empty() || planted(Mutant::kKeepsGivenUp)) {
-    return;
-  }
-  std::vector<bool> is_lost(shards_.size());
-  for (const ShardId shard : lost) {
-    is_lost.at(shard.value()) = true;
-  }
-  const auto is_theirs = [&](ThreadIndex front, const records::MessageRecord& message) {
-    // `publisher` is the hash that assigned the client's session to its shard.
-    return message.publisher != 0 && is_lost[message.publisher % shards_.size()] &&
-           of_front.value_or(front) == front;
-  };
-  for (KnownShard& known : shards_.known()) {
-    known.client().lane().give_up(is_theirs, router_.to_fronts());
-  }
-}
-
 void LeaseExchange::keep(Instant now) {
   for (auto& [node, requests] : requests_) {
     for (LeaseRequest& request : requests) {
@@ -224,13 +177,23 @@ void LeaseExchange::look_at_readiness(Instant now) {
     const bool is_down = is_spared && !held_.may_own(shard, now);
     // A leader gives nothing up, because only a next one would match its due wills again (P-5).
     // It soon has a lease, or steps down.
-    known.client().set_down(is_down && !leads, router_.to_fronts());
+    if (known.client().set_down(is_down && !leads, router_.to_fronts())) {
+      recall_batches(shard);
+    }
     down += is_down ? 1 : 0;
     // A node that a pause has made unready recovers although a shard stays down.
     is_ready_ = is_ready_ && (serves || is_down || (was_ready && (pauses || is_spared)));
   }
   is_ready_ = is_ready_ && std::cmp_less(down, shards_.size());
   probe_.shards_down_are(down);
+}
+
+void LeaseExchange::recall_batches(ShardId shard) {
+  if (shards_.identity().has_cutoffs() && !planted(Mutant::kGivesUpSilently)) {
+    records::Cutoff cutoff = peers_.sessions().cutoffs().find(shards_.identity().node, shard);
+    ++cutoff.given_up;
+    peers_.sessions().cutoffs().raise(cutoff);
+  }
 }
 
 void LeaseExchange::confirm(ShardId shard, std::optional<records::Attachment> attachment,

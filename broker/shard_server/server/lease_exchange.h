@@ -14,6 +14,7 @@
 #include "broker/shard_server/common/leases.h"
 #include "broker/shard_server/peers/peer_nodes.h"
 #include "broker/shard_server/server/answer_router.h"
+#include "broker/shard_server/server/lane_guard.h"
 
 namespace godwit::shard_server {
 
@@ -26,22 +27,7 @@ class LeaseExchange {
         probe_(probe),
         held_(shards.limits().lease) {}
 
-  // Keeps a client's waiting publishes from arriving after those that it sends at another node
-  // (P-22): suspends the lanes that have publishes under a stale lease, and gives up those of lost
-  // sessions. Call it first in each turn.
-  void guard_lanes(Instant now);
-  // Does so for a publish that is about to enter its lane.
-  void guard(Lane& lane, const Publish& publish) const {
-    if (!stale_.empty() && is_under_stale_lease(publish.record)) {
-      lane.set_suspended(true);
-    }
-  }
-  // Refuses the waiting publishes of the clients of these shards, of one front or of all.
-  void give_up(const std::vector<ShardId>& lost, std::optional<ThreadIndex> of_front);
-  // Returns true for a publish that `give_up` would have refused, had its front not stalled.
-  [[nodiscard]] bool is_outlived(const Publish& publish) const {
-    return held_.is_outlived(publish, shards_.size());
-  }
+  [[nodiscard]] LaneGuard& lane_guard() { return lane_guard_; }
   // Grants the requested leases, acts on expired ones, and tells the fronts. Call it in each turn.
   void keep(Instant now);
   [[nodiscard]] Instant next_deadline() const;
@@ -110,12 +96,13 @@ class LeaseExchange {
   void grant(NodeId node, LeaseRequest& request, Instant now);
   // Returns whether `node` is likely to use a lease on the routes of a shard that is led here.
   [[nodiscard]] bool follows_closely(ShardId shard, NodeId node) const;
-  [[nodiscard]] bool is_under_stale_lease(std::string_view record) const;
   void look(KnownShard& known, Instant now);
   void look_at_readiness(Instant now);
   // Renews this process's lease for a shard led here, from the time of a quorum's last
   // confirmation.
   void confirm(ShardId shard, std::optional<records::Attachment> attachment, Instant now);
+  // Makes the shard refuse the batches on their way to it, whose publishes are given up (P-27).
+  void recall_batches(ShardId shard);
   void tell_fronts();
 
   LocalShards& shards_;
@@ -123,12 +110,12 @@ class LeaseExchange {
   AnswerRouter& router_;
   Probe& probe_;
   Leases held_;
+  LaneGuard lane_guard_{shards_, held_, router_};
   LeaseLengths lengths_;
   std::deque<NodeId> former_;  // The latest former members, which `lengths_` still has.
   std::map<NodeId, std::deque<LeaseRequest>> requests_;  // Each node's latest requests.
   Instant next_look_ = Instant::min();                   // Next check for expired leases.
   std::vector<Instant> last_led_;  // By shard: the last check at which it had a leader.
-  std::vector<bool> stale_;        // By shard; empty while no lease is stale.
   bool has_left_ = false;
   std::set<NodeId> farewells_;            // The nodes that have sent one.
   bool is_ready_ = false;                 // Result of the last check.

@@ -76,6 +76,7 @@ ShardServer::ShardServer(const ServerPorts& ports, const ServerIdentity& identit
       witnesses_({shards_, peers_.sessions(), leases_.held(), members_}),
       groups_({shards_, peers_.sessions(), storage_, router_, leases_}, ports.metrics),
       drains_(shards_, peers_.sessions(), router_),
+      cutoffs_(shards_, peers_.sessions().cutoffs(), members_),
       batches_({shards_, peers_, router_, lanes_, performer_, proposer_, leases_, barriers_,
                 outlines_, witnesses_, groups_, drains_}),
       applier_({shards_, storage_.sources(), leases_, outlines_, router_, performer_, probe_}),
@@ -141,8 +142,10 @@ void ShardServer::take(records::ShardMail& mail) {
     barriers_.wait(barrier);
   }
   for (const records::GivenUp& one : mail.given_up) {
-    groups_.give_up(one);
-    leases_.give_up(one.sessions, one.front);
+    if (!leases_.lane_guard().is_retired()) {
+      groups_.give_up(one);
+      leases_.lane_guard().give_up(one.sessions, one.front);
+    }
   }
   for (records::PayloadAhead& ahead : mail.payloads) {
     storage_.payloads().intake().send_ahead(std::move(ahead));
@@ -154,6 +157,11 @@ void ShardServer::request(Request request) {
   const ShardId shard = request.shard;
   if (auto* open = std::get_if<records::Open>(&request.command)) {
     open->namesake_until = shards_.namesakes().until(open->user_name, shard);
+    if (shards_.identity().has_cutoffs()) {
+      const KnownShard& known = shards_.known().at(shard);
+      open->yields_after = std::max(
+          known.last_epoch(), records::Epoch(known.applied().value() * shard::kEpochsAnEntry));
+    }
   }
   if (!fit_question_to_level(request, shards_)) {
     router_.to_fronts().tell(request.from, Refused{request.token, Refusal::kUnavailable});
@@ -195,6 +203,7 @@ void ShardServer::receive(NodeId from, replica::Frame frame) {
 }
 
 void ShardServer::receive(NodeId from, records::PeerBatch peer_batch) {
+  cutoffs_.hear(peer_batch);
   if (peer_batch.note) {
     storage_.payloads().hear(from, *peer_batch.note, shards_.now());
   } else if (!storage_.payloads().held().holds(from, peer_batch, shards_.now())) {
@@ -244,7 +253,7 @@ void ShardServer::begin_turn() {
     if (begun_ > std::exchange(last_turn_, begun_) + 2 * heartbeat_interval_) {
       delayed(shards_.identity().node);
     }
-    leases_.guard_lanes(shards_.now());
+    leases_.lane_guard().look(shards_.now());
   }
   workers_.lend(shards_.driver().begin_turn());
 }
@@ -255,12 +264,13 @@ void ShardServer::end_turn() {
     return;
   }
   if (workers_.collect() && peers_.exist()) {
-    leases_.guard_lanes(shards_.now());  // A worker may have stalled.
+    leases_.lane_guard().look(shards_.now());  // A worker may have stalled.
   }
   shards_.driver().continue_turn();
   if (peers_.exist()) {
     members_.look(shards_.now());
     outlines_.follow_votes();
+    cutoffs_.look(begun_);
     batches_.ask_own_leaders();
   }
   groups_.advance(begun_);

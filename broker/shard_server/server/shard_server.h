@@ -16,6 +16,7 @@
 #include "broker/shard_server/server/apply/raft_events.h"
 #include "broker/shard_server/server/apply/workers.h"
 #include "broker/shard_server/server/batch_exchange.h"
+#include "broker/shard_server/server/cutoff_exchange.h"
 #include "broker/shard_server/server/leader_balancer.h"
 #include "broker/shard_server/server/membership_driver.h"
 #include "broker/shard_server/server/storage/shard_storage.h"
@@ -146,6 +147,7 @@ class ShardServer {
   WitnessExchange witnesses_;
   GroupExchange groups_;
   Drains drains_;
+  CutoffExchange cutoffs_;
   BatchExchange batches_;
   Applier applier_;
   Workers workers_;

@@ -35,11 +35,20 @@ void LeaseGuard::advance(Instant now) {
     // Pending publishes are given up too, even those of disconnected clients.
     needs_.link.mail().given_up.push_back({std::move(lost_shards), needs_.settings.self});
   }
-  for (Connection* connection : lost) {
-    needs_.probe.lease_expired();
-    needs_.wire.drop_output(*connection);  // Another owner may have sent this output by now.
-    needs_.lifecycle.close_silently(*connection, mqtt::ReasonCode::kServerBusy);
+  std::ranges::for_each(lost, [this](Connection* connection) { close(*connection); });
+}
+
+void LeaseGuard::cut_off(records::ConnectionNumber number) {
+  if (Connection* connection = needs_.connections.find(number);
+      connection != nullptr && connection->is<Open>()) {
+    close(*connection);
   }
+}
+
+void LeaseGuard::close(Connection& connection) {
+  needs_.probe.lease_expired();
+  needs_.wire.drop_output(connection);  // Another owner may have sent this output by now.
+  needs_.lifecycle.close_silently(connection, mqtt::ReasonCode::kServerBusy);
 }
 
 void LeaseGuard::suspend(Connection& connection) {

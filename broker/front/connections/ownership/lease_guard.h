@@ -31,8 +31,11 @@ class LeaseGuard {
   [[nodiscard]] Instant next_deadline() const { return needs_.leases.next_change(); }
   // Holds back the CONNACK of a session that was opened under a stale lease.
   void opened(ShardId shard, records::ConnectionNumber number, Instant now);
+  // Closes a connection that a cutoff covers, whatever this node's clock says (P-27).
+  void cut_off(records::ConnectionNumber number);
 
  private:
+  void close(Connection& connection);
   void suspend(Connection& connection);
   void resume(Connection& connection);
 

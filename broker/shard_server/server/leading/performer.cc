@@ -95,11 +95,12 @@ struct Performer::Handlers {
   void operator()(const shard::RetainedStored& /*stored*/) const {}
   void operator()(const shard::RouteChanged& /*changed*/) const {}
 
+  void operator()(const records::Cutoff& cutoff) const { performer.router_.send(cutoff); }
   void operator()(const shard::LaneTaken& taken) const {
     performer.lanes_.tell({local.id, taken.lane, taken.last, true});
   }
   void operator()(const shard::LaneRefused& refused) const {
-    performer.lanes_.tell({local.id, refused.lane, refused.expected, false});
+    performer.lanes_.tell({local.id, refused.lane, refused.expected, false, refused.cutoffs});
   }
   void operator()(const shard::OutboxAdded& added) const {
     if (const auto* row = shard.outboxes().find(added.destination, added.sequence)) {

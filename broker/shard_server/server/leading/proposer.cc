@@ -62,9 +62,10 @@ void Proposer::lead(LocalShard& local) {
   const Instant now = shards_.now();
   local.replica->lead(last, now);
   local.led_term = shards_.core(local.id).term();
-  local.leadership.emplace(Leadership::Needs{shards_.identity(), shards_.limits(), rules_,
-                                             *local.replica, local.client.lane()},
-                           last, now);
+  local.leadership.emplace(
+      Leadership::Needs{shards_.identity(), shards_.limits(), rules_, *local.replica,
+                        local.client.lane(), peer_sessions_.cutoffs()},
+      last, now);
 }
 
 // --- requests ------------------------------------------------------------------------------------

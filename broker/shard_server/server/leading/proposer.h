@@ -13,7 +13,7 @@ namespace godwit::shard_server {
 
 class Proposer {
  public:
-  Proposer(LocalShards& shards, const PeerSessions& peer_sessions, AnswerRouter& router,
+  Proposer(LocalShards& shards, PeerSessions& peer_sessions, AnswerRouter& router,
            Performer& performer)
       : shards_(shards),
         peer_sessions_(peer_sessions),
@@ -55,7 +55,7 @@ class Proposer {
   [[nodiscard]] bool is_held(const LocalShard& local) const;
 
   LocalShards& shards_;
-  const PeerSessions& peer_sessions_;
+  PeerSessions& peer_sessions_;
   AnswerRouter& router_;
   Performer& performer_;
   LeaderRules rules_;

@@ -91,13 +91,13 @@ records::LaneSequence GroupExchange::send(Publish publish, const records::GroupH
 }
 
 void GroupExchange::append(Publish publish) {
-  if (!publish.is_acknowledged && needs_.leases.is_outlived(publish)) {
+  if (!publish.is_acknowledged && needs_.leases.lane_guard().is_outlived(publish)) {
     needs_.router.to_fronts().tell(publish.from, Refused{publish.token, Refusal::kUnavailable});
     return;
   }
   needs_.storage.payloads().intake().shorten(publish.record);
   ShardClient& client = needs_.shards.known().at(publish.shard).client();
-  needs_.leases.guard(client.lane(), publish);
+  needs_.leases.lane_guard().guard(client.lane(), publish);
   client.append_to_lane(std::move(publish), now_, needs_.router.to_fronts());
 }
 
