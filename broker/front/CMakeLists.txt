@@ -33,7 +33,8 @@ add_room(front
           common/effects.h common/ids.h common/mutant.h common/offers.h common/probe.h
           common/memory_use.h common/queue_rules.h common/settings.h common/weighing.h
           common/rates/fading_map.h common/rates/rate.h common/rates/rate_ledger.h
-          common/rates/rate_plan.h common/rates/selector.h
+          common/rates/rate_plan.h common/rates/selector.h common/unstored_values.h
+          common/retained_writes.h
           connections/admission/rate_gate.h delivery/throttle.h
           connections/admission/admission.h connections/admission/admission_report.h
           connections/admission/admission_window.h connections/admission/patience.h
@@ -59,7 +60,7 @@ add_room(front
           retained/retained.h retained/retained_home.h retained/retained_quota.h
           shards/held_leases.h shards/message_bytes.h shards/pending_acks.h
           shards/pending_retained.h shards/shard_link.h shards/shard_port.h shards/shard_publisher.h
-          shards/when_done.h
+          shards/when_done.h shards/stamps.h
           state/client_events.h state/closings.h state/connect_packet.h state/connection.h state/connector_peer.h
           state/in_shard.h state/peer.h state/pending_connect.h state/session_table.h state/timers.h
           state/topic_aliases.h state/write_buffer.h

@@ -28,7 +28,7 @@ Front::Parts::Parts(const FrontSettings& its_settings,
       route_wait(leases, connections, wire),
       admission(settings.self, metrics, log),
       link(settings),
-      shards(link, pending_retained),
+      shards(settings, link, pending_retained),
       pending_acks(settings.pending_acks, connections, wire),
       stages(settings, connections, random, metrics, turn_time),
       ledger(settings, mailroom),
@@ -78,7 +78,11 @@ Front::Parts::Parts(const FrontSettings& its_settings,
       steering({settings, connections, sessions, subscriptions, retained, delivery, lifecycle, link,
                 probe, stages, turn_time, events}),
       operator_publishes(
-          {settings, policy, acceptance, fanout, retained_home, pending_acks, probe, turn_time}) {}
+          {settings, policy, acceptance, fanout, retained_home, pending_acks, probe, turn_time}) {
+  if (settings.retained_writes == nullptr) {
+    settings.retained_writes = std::make_shared<RetainedWrites>();
+  }
+}
 
 Connection& Front::Parts::add_connection(PeerInfo peer, Instant now) {
   Connection& connection = connections.add(now);

@@ -189,7 +189,8 @@ struct Front::Parts {
   std::optional<InputShare> input_share;  // Share of the connection that is being read.
   std::vector<ConnectionId> had_their_turn;
 
-  const WriteBuffer no_output;  // A suspended connection shows this instead of its own.
+  const WriteBuffer no_output;       // A suspended connection shows this instead of its own.
+  Instant reads_once_from = kNever;  // See ShardSettings::reads_once.
   bool stopping = false;
 };
 

@@ -80,24 +80,24 @@ void disconnect(Parts& parts, Connection* connection) {
   }
 }
 
-// Handles the commit of a retained message. If a lease on routes has expired since the publish was
-// routed, a new subscriber may have missed both the live and the retained message. The publisher is
-// then disconnected without an acknowledgement, so that it resends.
-void stored(Parts& parts, const PendingRetained::Write& write, Instant now) {
+// Handles the commit of a retained message. If a lease on routes has expired since a publish
+// without a version was routed, a new subscriber may have missed both the live and the retained
+// message. The publisher is then disconnected without an acknowledgement, so that it resends.
+void stored(Parts& parts, const PendingRetained::Write& write, Instant now, bool is_extended) {
   if (write.waiter.kind != ShardWaiter::Kind::kPublish) {
     return;
   }
-  if (!parts.leases.knew_all_since(write.routed, now)) {
+  if (!write.is_versioned && !parts.leases.knew_all_since(write.routed, now)) {
     rare_branch<"routes lapse while a retained message is stored">();
     disconnect(parts, parts.pending_acks.fail(write.waiter.number));
   }
-  if (!parts.shards.ordered().follow(write.waiter.number, now)) {
+  if (!parts.shards.ordered().follow(write.waiter.number, now, is_extended)) {
     parts.pending_acks.part_done(write.waiter.number);
   }
 }
 
 // Handles a request that has succeeded.
-void done(Parts& parts, ShardWaiter waiter, Instant now) {
+void done(Parts& parts, ShardWaiter waiter, Instant now, bool is_extended = false) {
   switch (waiter.kind) {
     case ShardWaiter::Kind::kPublish:
     case ShardWaiter::Kind::kEarly:
@@ -128,7 +128,7 @@ void done(Parts& parts, ShardWaiter waiter, Instant now) {
       }
       break;
     case ShardWaiter::Kind::kRetainedStored:
-      stored(parts, parts.pending_retained.end(waiter.number), now);
+      stored(parts, parts.pending_retained.end(waiter.number), now, is_extended);
       break;
     case ShardWaiter::Kind::kRead:
       parts.retained.caught_up(waiter.number);
@@ -268,6 +268,7 @@ bool hand_out(Parts& parts, const records::ForNode& message, Instant published, 
     confirm(parts, message);
     return true;
   }
+  parts.shards.stamps().saw(record);
   if (planted(Mutant::kGivesLessThanPromised)) {
     publish.qos = mqtt::Qos::kAtMostOnce;
   }
@@ -293,7 +294,9 @@ struct TakeAnswer {
   Parts& parts;
   Instant now;
 
-  void operator()(const records::Done& answer) const { done(parts, waiter_of(answer.token), now); }
+  void operator()(const records::Done& answer) const {
+    done(parts, waiter_of(answer.token), now, answer.is_extended);
+  }
   void operator()(const records::Refused& answer) const {
     const ShardWaiter waiter = waiter_of(answer.token);
     // A lane is too busy for such a publish only behind a refused one, so its PUBACK never went
@@ -349,6 +352,7 @@ struct TakeAnswer {
     if (record.lifetime && *record.lifetime <= told.age) {
       publish.payload = {};  // An expired message still replaces the previous one (E-076).
     }
+    parts.shards.stamps().stored(record);
     parts.retained_home.set(record.tenant, publish, now);
   }
   // Confirms the routes only after all retained messages routed without them are committed.
@@ -356,11 +360,26 @@ struct TakeAnswer {
     parts.pending_retained.then(
         [&parts = parts, told] { parts.link.mail().routes_heard.push_back(told); });
   }
-  void operator()(const records::LeaseState& lease) const { parts.leases.hear(lease, now); }
+  void operator()(const records::LeaseState& lease) const {
+    parts.leases.hear(lease, now);
+    parts.settings.shards.reads_once = now >= parts.reads_once_from;
+  }
   void operator()(const records::CutOff& cut) const { parts.lease_guard.cut_off(cut.connection); }
   void operator()(const records::MoveClients& order) const { parts.mover.take(order); }
-  void operator()(const records::PiecesAllowed& /*allowed*/) const {
-    parts.settings.shards.sends_pieces = true;
+  void operator()(const records::FeaturesTold& told) const {
+    // After a rise, messages without a version may still wait in outboxes.
+    constexpr Duration kRiseSettles = std::chrono::seconds(30);
+    ShardSettings& shards = parts.settings.shards;
+    if (told.has_versions && !shards.has_versions) {
+      parts.reads_once_from = shards.writer == 0 ? Instant::min() : now + kRiseSettles;
+    }
+    shards.sends_pieces = told.sends_pieces;
+    shards.has_versions = told.has_versions;
+    shards.writer = told.process + parts.settings.self.value();
+  }
+  void operator()(const records::ReadBegins& begins) const {
+    parts.retained.caught_up(waiter_of(begins.token).number, begins.versions,
+                             parts.long_fanouts.last_added());
   }
   void operator()(const records::NodeNamed& named) const {
     parts.settings.shards.node = named.node;

@@ -53,6 +53,14 @@ std::optional<std::uint32_t> Message::expiry_interval_seconds() const {
   return expiry_interval_;
 }
 
+std::uint64_t Message::retained_version() const {
+  std::uint64_t version = 0;
+  if (has_version_) {
+    std::memcpy(&version, payload().data() + payload_size_, sizeof version);
+  }
+  return version;
+}
+
 Instant Message::deadline() const {
   if (!has_expiry_) {
     return kNever;
@@ -70,8 +78,9 @@ MessageRef MessageRef::make(const Publish& publish, Instant received) {
   std::size_t properties_size = 0;
   for_each_stored_part(publish.properties, [&](ByteView part) { properties_size += part.size(); });
 
-  const std::size_t size =
-      sizeof(Message) + topic.size() + properties_size + publish.payload.size();
+  const std::size_t size = sizeof(Message) + topic.size() + properties_size +
+                           publish.payload.size() +
+                           (publish.retained_version != 0 ? sizeof publish.retained_version : 0);
   auto* message = new (::operator new(size)) Message;
   message->received_ = received;
   message->topic_size_ = static_cast<std::uint16_t>(topic.size());
@@ -86,7 +95,11 @@ MessageRef MessageRef::make(const Publish& publish, Instant received) {
   at = std::copy_n(as_bytes(topic).data(), topic.size(), at);
   for_each_stored_part(publish.properties,
                        [&](ByteView part) { at = std::copy(part.begin(), part.end(), at); });
-  std::copy(publish.payload.begin(), publish.payload.end(), at);
+  at = std::copy(publish.payload.begin(), publish.payload.end(), at);
+  if (publish.retained_version != 0) {
+    message->has_version_ = true;
+    std::memcpy(at, &publish.retained_version, sizeof publish.retained_version);
+  }
 
   MessageRef ref;
   ref.message_ = message;
@@ -118,6 +131,7 @@ Publish to_publish(const Message& message, Instant now) {
   publish.properties = message.properties();
   publish.qos = message.qos();
   publish.retain = message.retain();
+  publish.retained_version = message.retained_version();
   if (const auto interval = message.expiry_interval_seconds()) {
     const auto seconds = static_cast<std::uint64_t>(waited(message, now).count());
     publish.message_expiry_interval =

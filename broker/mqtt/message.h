@@ -29,13 +29,15 @@ class Message {
   [[nodiscard]] PropertiesView properties() const;
   [[nodiscard]] Qos qos() const { return qos_; }
   [[nodiscard]] bool retain() const { return retain_; }
+  [[nodiscard]] std::uint64_t retained_version() const;  // As in Publish.
   // Returns the Message Expiry Interval as received (MQTT-3.3.2-5, -6).
   [[nodiscard]] std::optional<std::uint32_t> expiry_interval_seconds() const;
   // Returns the time at which the message arrived here. The expiry interval counts from that time.
   [[nodiscard]] Instant received() const { return received_; }
   [[nodiscard]] bool expired(Instant now) const { return now >= deadline(); }
   [[nodiscard]] Instant deadline() const;
-  // Returns the size of this allocation. A queue charges this size for the message.
+  // Returns the size of this allocation, without a version. A queue charges this size for the
+  // message.
   [[nodiscard]] std::size_t size_bytes() const;
 
  private:
@@ -55,6 +57,7 @@ class Message {
   Qos qos_ = Qos::kAtMostOnce;
   bool retain_ = false;
   bool has_expiry_ = false;
+  bool has_version_ = false;  // It follows the payload.
 };
 
 // A counted reference to a Message. Only the thread that created the message may use it.

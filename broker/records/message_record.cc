@@ -22,13 +22,24 @@ constexpr std::uint64_t kIsNews = 0x08;
 constexpr std::uint64_t kHasEpoch = 0x10;
 constexpr std::uint64_t kIsRef = 0x20;
 constexpr std::uint64_t kHasItinerary = 0x40;
-constexpr std::uint64_t kKnownFlags = 0x7f;
+constexpr std::uint64_t kHasThird = 0x80;
+// These flags belong to the third flags byte.
+constexpr std::uint64_t kHasVersion = 0x01;
+constexpr std::uint64_t kHasStamp = 0x02;
+constexpr std::uint64_t kSupersedes = 0x04;
+constexpr std::uint64_t kKnownFlags = 0x07;
+
+std::uint64_t third_flags_of(const MessageRecord& message) {
+  return (message.version != 0 ? kHasVersion : 0) | (message.stamp.number != 0 ? kHasStamp : 0) |
+         (message.supersedes.empty() ? 0 : kSupersedes);
+}
 
 std::uint64_t more_flags_of(const MessageRecord& message) {
   return (message.target ? kHasTarget : 0) | (message.groups.empty() ? 0 : kNamesGroups) |
          (message.is_for_groups_only ? kGroupsOnly : 0) | (message.is_news ? kIsNews : 0) |
          (message.epoch != Epoch() ? kHasEpoch : 0) | (message.is_ref ? kIsRef : 0) |
-         (message.itinerary.empty() ? 0 : kHasItinerary);
+         (message.itinerary.empty() ? 0 : kHasItinerary) |
+         (third_flags_of(message) != 0 ? kHasThird : 0);
 }
 
 std::uint64_t flags_of(const MessageRecord& message) {
@@ -66,6 +77,32 @@ void put_target(auto& to, const Target& target) {
   to.run(as_bytes(target.filter));
 }
 
+void put_order(auto& to, const MessageRecord& message) {
+  if (message.version != 0) {
+    to.number(message.version, 8);
+  }
+  if (message.stamp.number != 0) {
+    to.number(message.stamp.writer, 8);
+    to.number(message.stamp.number, 8);
+  }
+  if (!message.supersedes.empty()) {
+    to.number(message.supersedes.size() / Stamp::kBytes, 1);
+    to.run(message.supersedes);
+  }
+}
+
+void take_order(BigEndianReader& from, std::uint64_t flags, MessageRecord& message) {
+  if ((flags & kHasVersion) != 0) {
+    message.version = from.number(8);
+  }
+  if ((flags & kHasStamp) != 0) {
+    message.stamp = {from.number(8), from.number(8)};
+  }
+  if ((flags & kSupersedes) != 0) {
+    message.supersedes = from.run(from.number(1) * Stamp::kBytes);
+  }
+}
+
 void put_record(auto& to, const MessageRecord& message) {
   const std::string_view topic = message.topic.text();
   const ByteView properties = message.properties.raw();
@@ -78,6 +115,9 @@ void put_record(auto& to, const MessageRecord& message) {
   to.number(message.payload.size(), 4);
   if (more != 0) {
     to.number(more, 1);
+  }
+  if ((more & kHasThird) != 0) {
+    to.number(third_flags_of(message), 1);
   }
   if (message.tenant != TenantId(0)) {
     to.number(message.tenant.value(), 4);
@@ -101,6 +141,9 @@ void put_record(auto& to, const MessageRecord& message) {
   if (!message.itinerary.empty()) {
     to.number(message.itinerary.size(), 4);
     to.run(message.itinerary);
+  }
+  if ((more & kHasThird) != 0) {
+    put_order(to, message);
   }
   to.run(as_bytes(topic));
   to.run(properties);
@@ -191,6 +234,28 @@ void add_refs(std::string_view records, PayloadRefs& refs) {
   }
 }
 
+bool has_itineraries(std::string_view records) {
+  for (BigEndianReader reader(as_bytes(records)); reader.left() > 0;) {
+    if (!skip_plain_record(reader) && !take_record(reader).value().itinerary.empty()) {
+      return true;
+    }
+  }
+  return false;
+}
+
+void append_stamp(Bytes& to, Stamp stamp) {
+  put_big_endian(to, stamp.writer, 8);
+  put_big_endian(to, stamp.number, 8);
+}
+
+std::vector<Stamp> stamps_in(ByteView bytes) {
+  std::vector<Stamp> stamps;
+  for (BigEndianReader reader(bytes); reader.left() >= Stamp::kBytes;) {
+    stamps.push_back({reader.number(8), reader.number(8)});
+  }
+  return stamps;
+}
+
 Bytes head_of_whole(ByteView record) {
   constexpr std::size_t kPayloadSizeAt = 7;
   BigEndianReader reader(record);
@@ -263,7 +328,8 @@ Result<MessageRecord, RecordError> take_record(BigEndianReader& from) {
   const std::size_t properties_size = from.number(4);
   const std::size_t payload_size = from.number(4);
   const std::uint64_t more = (flags & kHasMore) != 0 ? from.number(1) : 0;
-  if ((flags & kQosMask) > 2 || (more & ~kKnownFlags) != 0) {
+  const std::uint64_t third = (more & kHasThird) != 0 ? from.number(1) : 0;
+  if ((flags & kQosMask) > 2 || (third & ~kKnownFlags) != 0) {
     return fail(RecordError::kMalformed);
   }
   message.qos = static_cast<mqtt::Qos>(flags & kQosMask);
@@ -295,6 +361,7 @@ Result<MessageRecord, RecordError> take_record(BigEndianReader& from) {
   if ((more & kHasItinerary) != 0) {
     message.itinerary = from.run(from.number(4));
   }
+  take_order(from, third, message);
   message.is_for_groups_only = (more & kGroupsOnly) != 0;
   message.is_news = (more & kIsNews) != 0;
   if (message.is_news && !message.target) {

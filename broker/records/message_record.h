@@ -6,11 +6,14 @@
 //   topic size u16, properties size u32, payload size u32
 //   [more flags u8   bit 0: has a target; 1: names groups; 2: is only for groups;
 //                  3: is a report about its target; 4: has an epoch;
-//                  5: the payload is a reference (payload_ref.h); 6: has an itinerary; 7: 0]
+//                  5: the payload is a reference (payload_ref.h); 6: has an itinerary;
+//                  7: a third byte of flags follows]
+//   [third flags u8  from feature level 4 on; bit 0: has a version; 1: has a stamp; 2: supersedes]
 //   [tenant u32] [publisher u64] [lifetime u64, milliseconds] [epoch u64]
 //   [target          group u64, its shard u16; sizes of client id and filter, u32 each; both texts]
 //   [groups          count u16, ids u64]
 //   [itinerary       size u32, bytes (commands/itinerary.h)]
+//   [version u64] [stamp: writer u64, number u64] [supersedes: count u8, stamps]
 //   topic, properties, payload
 //
 // Numbers are big-endian. Records can be concatenated, because each record encodes its own size.
@@ -43,6 +46,17 @@ struct Target {
   friend bool operator==(const Target&, const Target&) = default;
 };
 
+// A Stamp names a retained value at QoS 0, which subscribers get before it has a place in its
+// shard.
+struct Stamp {
+  static constexpr std::size_t kBytes = 16;
+  std::uint64_t writer = 0;  // It stands for one front of one process.
+  std::uint64_t number = 0;  // The writer counts from 1; 0 means no stamp.
+  friend bool operator==(const Stamp&, const Stamp&) = default;
+};
+void append_stamp(Bytes& to, Stamp stamp);
+[[nodiscard]] std::vector<Stamp> stamps_in(ByteView bytes);
+
 // The fields are views, valid as long as the bytes that they refer to.
 struct MessageRecord {
   TenantId tenant;
@@ -73,6 +87,12 @@ struct MessageRecord {
   bool is_news = false;
   bool is_ref = false;      // `payload` holds a PayloadRef. No front sees such a record.
   ByteView itinerary = {};  // Only a record in a lane to a shard has one.
+  // The topic's shard numbers the RETAIN messages whose live copies it sends (P-10); 0 means none.
+  std::uint64_t version = 0;
+  Stamp stamp = {};
+  // These stamps were seen on the topic before this message was published. Their values, and
+  // earlier ones of their writers, must not replace it (P-28).
+  ByteView supersedes = {};
 
   // Returns whether a shard matches the message against the subscriptions of its sessions.
   [[nodiscard]] bool is_for_subscribers() const {
@@ -80,12 +100,19 @@ struct MessageRecord {
   }
 };
 
+// Returns whether a subscriber that has got the `live` version must not read the `kept` one (P-10).
+[[nodiscard]] constexpr bool hides(std::uint64_t live, std::uint64_t kept) {
+  return live == 0 || live >= kept;
+}
+
 void append_record(Bytes& to, const MessageRecord& message);
 [[nodiscard]] SharedText shared_record(const MessageRecord& message);
 // Returns the reference in a valid record, if it has one.
 [[nodiscard]] std::optional<PayloadRef> ref_in(ByteView record);
 // Appends the references in concatenated records to `refs`.
 void add_refs(std::string_view records, PayloadRefs& refs);
+// Returns whether any of the concatenated records has an itinerary.
+[[nodiscard]] bool has_itineraries(std::string_view records);
 // Returns the size that a valid record has with its payload in it.
 [[nodiscard]] std::size_t whole_size(ByteView record);
 // Takes a record with a reference. Returns the bytes that precede the payload in the whole record.

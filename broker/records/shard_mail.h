@@ -102,6 +102,9 @@ struct RetainedBarrier {
   Token token;
   std::optional<ShardId> of;   // If not set, the barrier covers all shards.
   bool covers_queues = false;  // The messages for sessions must have arrived too.
+  // The shard of the session that reads. If it is set, each shard of the barrier is asked once, and
+  // ReadBegins is the answer.
+  std::optional<ShardId> reader = {};
 };
 
 // Reports that a front has lost the sessions of these shards, so their clients may have moved to
@@ -164,6 +167,8 @@ enum class Refusal : std::uint8_t {
 // The command is committed and applied. The events that it causes were sent before this answer.
 struct Done {
   Token token;
+  bool is_extended =
+      false;  // The publish may have live copies for shards that its front did not name.
 };
 struct Refused {
   Token token;
@@ -237,8 +242,18 @@ struct LeaseState {
 struct NodeNamed {
   NodeId node;
 };
-// Tells every front that its cluster has the feature level to send large payloads in pieces.
-struct PiecesAllowed {};
+// Tells every front of a cluster what the feature level allows, at the start and after a rise.
+struct FeaturesTold {
+  bool sends_pieces = false;
+  bool has_versions = false;
+  std::uint64_t process = 0;  // Random bits that tell this process from all others.
+};
+
+// Retained messages up to these versions are on this node, and later ones come to the reader live.
+struct ReadBegins {
+  Token token;
+  std::vector<std::uint64_t> versions;  // By shard, or only that of RetainedBarrier::of.
+};
 
 // The node has more than its share of the cluster's clients, so the front sends some away.
 struct MoveClients {
@@ -277,7 +292,7 @@ struct WillToMatch {
 
 using Answer = std::variant<Done, Refused, Told, Delivered, RouteTold, RetainedTold, NodeRouteTold,
                             RoutesTold, LeaseState, NodeNamed, MoveClients, ForNode, WillToMatch,
-                            ConnectionLost, PiecesAllowed, RoutesSwept, CutOff>;
+                            ConnectionLost, FeaturesTold, ReadBegins, RoutesSwept, CutOff>;
 
 // Returns the thread that holds the retained messages of a shard's topics in memory.
 [[nodiscard]] constexpr ThreadIndex home_of(ShardId shard, std::uint16_t thread_count) {

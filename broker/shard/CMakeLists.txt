@@ -17,6 +17,6 @@ add_room(shard
           state/bodies.h state/durable_session.h state/lanes.h state/members.h state/outboxes.h
           state/queue.h state/retained_reads.h state/retained_sweep.h state/sessions.h state/wills.h
           store/payload_rows.h store/payload_uses.h store/state_reader.h store/state_writer.h
-          state/held_grants.h state/setup.h state/expiries.h
+          state/held_grants.h state/setup.h state/expiries.h state/superseded.h
   MAY_USE base mqtt access session routing records storage
   PACKAGES fmt::fmt)

@@ -63,6 +63,8 @@ enum class Mutant : std::uint32_t {
   kGrantNotWritten = 702,        // The row of a session lacks the grant for its queue and its will.
   kTakesCutOff = 709,            // A batch is taken although its process has missed a cutoff.
   kCutoffsSurviveRestore = 710,  // A restored or converted store keeps its cutoffs.
+  kOlderLiveHides = 714,         // A live message hides a newer retained one from a read.
+  kSupersededComesBack = 715,    // A late value at QoS 0 replaces the write that has reacted to it.
 };
 
 }  // namespace godwit::shard

@@ -68,6 +68,7 @@ class Shard {
   [[nodiscard]] const Lanes& lanes() const { return lanes_; }
   // Returns the newest epoch that an entry has assigned.
   [[nodiscard]] records::Epoch last_epoch() const { return counters_.last_epoch; }
+  [[nodiscard]] std::uint64_t last_version() const { return counters_.last_version; }
   [[nodiscard]] const Outboxes& outboxes() const { return outboxes_; }
   [[nodiscard]] PayloadUses& payloads() { return payloads_; }
   [[nodiscard]] const Wills& wills() const { return wills_; }

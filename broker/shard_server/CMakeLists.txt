@@ -7,7 +7,7 @@ add_room(shard_server
           client/group_way.cc client/lane.cc client/shard_client.cc
           common/command_size.cc common/leases.cc common/probe.cc common/witnesses.cc
           leader/leadership.cc leader/proposals.cc leader/queue_guard.cc leader/registrar.cc
-          leader/replies.cc leader/slices.cc
+          leader/replies.cc leader/slices.cc leader/late_receivers.cc
           members/former_members.cc
           members/member_probe.cc members/meta_replica.cc members/rebalancer.cc
           members/accepted_loss.cc
@@ -24,7 +24,7 @@ add_room(shard_server
           server/routes/drains.cc server/routes/group_exchange.cc server/routes/group_hints.cc
           server/membership_driver.cc server/leading/performer.cc server/leading/proposer.cc
           server/routes/outline_exchange.cc server/routes/retained_barriers.cc
-          server/routes/witness_exchange.cc server/shard_server.cc
+          server/routes/witness_exchange.cc server/shard_server.cc server/routes/topic_reads.cc
           server/storage/route_sources.cc server/storage/shard_storage.cc
           server/apply/applier.cc server/apply/raft_events.cc server/apply/workers.cc
           server/lane_guard.cc
@@ -38,6 +38,7 @@ add_room(shard_server
           leader/attached_processes.h leader/entry_times.h leader/leader_rules.h leader/leadership.h
           leader/pending_request.h leader/proposals.h leader/queue_guard.h leader/registrar.h
           leader/outline_feeds.h leader/replies.h leader/slices.h leader/terms.h
+          leader/late_receivers.h
           members/former_members.h
           members/member_probe.h members/meta_replica.h members/rebalancer.h
           members/accepted_loss.h
@@ -55,6 +56,7 @@ add_room(shard_server
           server/membership_driver.h server/leading/performer.h server/leading/proposer.h
           server/routes/outline_exchange.h server/routes/retained_barriers.h
           server/routes/witness_exchange.h server/storage/route_sources.h
+          server/routes/topic_reads.h
           server/shard_server.h server/storage/shard_storage.h
           common/handover.h server/apply/applier.h server/apply/raft_events.h server/apply/workers.h
           server/cutoff_exchange.h server/lane_guard.h

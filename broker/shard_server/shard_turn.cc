@@ -50,9 +50,12 @@ void sweep_table(routing::RouteTable& table, const records::RoutesSwept& swept) 
   }
 }
 
-void write_table(routing::ProcessRoutes& routes, const Answers& answers) {
+void write_table(routing::ProcessRoutes& routes, LateReceivers& receivers, const Answers& answers) {
   routing::ProcessRoutes::Writing writing(routes);
   for (const Answers::One& one : answers.all) {
+    if (const auto* lease = std::get_if<records::LeaseState>(&one.answer)) {
+      receivers.hear(*lease);
+    }
     if (!is_for_the_table(one.answer)) {
       continue;
     }
@@ -75,7 +78,9 @@ ShardTurn::ShardTurn(ShardServer& server, TurnOutput& output, std::uint16_t fron
       output_(&output),
       routes_(std::make_unique<routing::ProcessRoutes>(server.shards().identity().hash_key,
                                                        front_count)),
-      answers_(front_count) {}
+      answers_(front_count) {
+  server.late_receivers().use(*routes_);
+}
 
 void ShardTurn::apply_routes(Answers& answers) {
   if (answers_.size() > 1) {
@@ -83,7 +88,7 @@ void ShardTurn::apply_routes(Answers& answers) {
       return one.to != ThreadIndex(0) && is_for_the_table(one.answer);
     });
   }
-  write_table(*routes_, answers);
+  write_table(*routes_, server_->late_receivers(), answers);
 }
 
 void ShardTurn::run() {

@@ -8,6 +8,7 @@
 #include <stdexcept>
 
 #include "broker/front/common/rates/rate_ledger.h"
+#include "broker/front/common/retained_writes.h"
 #include "tests/testkit/world_shards.h"
 
 namespace godwit::testkit {
@@ -29,6 +30,7 @@ FrontWorld::FrontWorld(const WorldOptions& options)
   shards_ = std::make_unique<WorldShards>(options.process, options.thread_count, now_);
   now_ = shards_->kit().now();
   const auto rate_ledger = std::make_shared<front::RateLedger>();
+  const auto retained_writes = std::make_shared<front::RetainedWrites>();
   const auto memory_use =
       options.thread_count > 1 ? std::make_shared<front::MemoryUse>(options.thread_count) : nullptr;
   for (std::uint16_t i = 0; i < options.thread_count; ++i) {
@@ -56,7 +58,8 @@ FrontWorld::FrontWorld(const WorldOptions& options)
                                         .client_events = options.client_events,
                                         .memory_use = memory_use,
                                         .rates = options.rates,
-                                        .rate_ledger = rate_ledger};
+                                        .rate_ledger = rate_ledger,
+                                        .retained_writes = retained_writes};
     Thread& thread = threads_[i];
     thread.front = std::make_unique<front::Front>(settings, policy, random_, *thread.metrics,
                                                   Log(log_sink), now_);

@@ -42,6 +42,7 @@ enum class Mutant : std::uint32_t {
   kChangesWayAtOnce = 621,    // A publish does not wait for earlier ones that took the other way.
   kResendPassesLimits = 703,  // A resend at QoS 2 is accepted at any limit.
   kClosesOldWayAtOnce = 705,  // A change between QoS 0 and above loses what is on its way.
+  kReadsWhatComesLive = 719,  // A read brings a value whose predecessors are still to come live.
 };
 
 }  // namespace godwit::front

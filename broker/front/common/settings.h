@@ -30,6 +30,7 @@ namespace godwit::front {
 
 class RateLedger;
 class RatePlan;
+struct RetainedWrites;
 
 // These limits keep a turn short, so that no client starves the others on its thread.
 struct TurnLimits {
@@ -66,6 +67,11 @@ struct ShardSettings {
   std::size_t record_bytes_max = records::kRecordBytesMax;
   // The cluster sends large payloads in pieces, so they do not count for `record_bytes_max`.
   bool sends_pieces = false;
+  // The shard of a topic gives retained messages versions, and adds receivers (P-10).
+  bool has_versions = false;
+  // A read asks only the shards of its topics, because no RETAIN message of a lower level is left.
+  bool reads_once = false;
+  std::uint64_t writer = 0;  // The stamps of this front have it (P-28).
   // This flag is set while the store is nearly full; QoS 1 and 2 publishes are then refused (P-6).
   // Null means that space is never low.
   const std::atomic<bool>* space_is_low = nullptr;
@@ -147,6 +153,8 @@ struct FrontSettings {
   std::vector<std::string> listener_names = {};
   // This port says whether some leader may tell a connector from a client only by the user.
   std::function<bool()> leaders_go_by_user = nullptr;
+  // All fronts of a node have the same object. A front without one makes its own.
+  std::shared_ptr<RetainedWrites> retained_writes = nullptr;
 
   [[nodiscard]] std::string_view listener_name(std::uint16_t number) const {
     return number < listener_names.size() ? listener_names[number] : std::string_view();

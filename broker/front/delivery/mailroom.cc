@@ -37,6 +37,7 @@ constexpr std::uint8_t kRetain = 0x04;
 constexpr std::uint8_t kShared = 0x08;  // A ShareTarget follows the head.
 constexpr std::uint8_t kForGroups = 0x10;
 constexpr std::uint8_t kInShards = 0x20;
+constexpr std::uint8_t kVersioned = 0x40;  // The retained version follows the packet.
 
 std::uint8_t flags_of(const MailedPublish& mailed) {
   unsigned flags = mailed.publish.message_expiry_interval ? kExpires : 0U;
@@ -45,6 +46,7 @@ std::uint8_t flags_of(const MailedPublish& mailed) {
   flags |= mailed.share ? kShared : 0U;
   flags |= mailed.is_for_groups ? kForGroups : 0U;
   flags |= mailed.is_in_shards ? kInShards : 0U;
+  flags |= mailed.publish.retained_version != 0 ? kVersioned : 0U;
   return static_cast<std::uint8_t>(flags);
 }
 static_assert(sizeof(RecordHead) == 48);
@@ -135,6 +137,9 @@ void append_record(const MailedPublish& mailed, Bytes& records) {
   std::ranges::copy(mailed.named.bytes(),
                     records.begin() + static_cast<std::ptrdiff_t>(start + head_size -
                                                                   mailed.named.bytes().size()));
+  if ((head.flags & kVersioned) != 0) {
+    put_big_endian(records, mailed.publish.retained_version, 8);
+  }
 }
 
 bool RecordWalk::next(MailedPublish& mailed) {
@@ -167,6 +172,11 @@ bool RecordWalk::next(MailedPublish& mailed) {
   mailed.packet = rest_.first(head.packet_size);
   read_packet(head, mailed.packet, mailed.publish);
   rest_ = rest_.subspan(head.packet_size);
+  mailed.publish.retained_version = 0;
+  if ((head.flags & kVersioned) != 0) {
+    mailed.publish.retained_version = BigEndianReader(rest_).number(8);
+    rest_ = rest_.subspan(8);
+  }
   return true;
 }
 

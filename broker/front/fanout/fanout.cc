@@ -70,8 +70,10 @@ const mqtt::Publish* Fanout::to_retain(const mqtt::Publish& publish, const Publi
   if (is_wanted_here) {
     to.nodes.push_back(needs_.settings.shards.node);
   }
-  to.is_ordered =
-      is_ordered(publish, needs_.settings.shards) && !(to.shards.empty() && to.nodes.empty());
+  if (is_ordered(publish, needs_.settings.shards)) {
+    to.is_versioned = needs_.settings.shards.has_versions;
+    to.is_ordered = to.is_versioned || !to.shards.empty() || !to.nodes.empty();
+  }
   return to;
 }
 

@@ -93,7 +93,7 @@ void Forwarding::add_shard(ShardId shard) {
 }
 
 void Forwarding::add_node(NodeId node) {
-  if (std::ranges::find(nodes_, node) == nodes_.end()) {
+  if (node != needs_.settings.shards.node && std::ranges::find(nodes_, node) == nodes_.end()) {
     nodes_.push_back(node);
   }
 }
@@ -164,11 +164,15 @@ records::GroupList Forwarding::share_out(const mqtt::Publish& publish,
 
 bool Forwarding::send(const mqtt::Publish& publish, const mqtt::Publish* retained,
                       const PublishSource& source, bool is_fanned_out) {
+  stamp_ = retained != nullptr && publish.qos == mqtt::Qos::kAtMostOnce
+               ? needs_.shards.stamps().next(source.tenant, publish.topic)
+               : records::Stamp();
   if (!nodes_.empty()) {
     needs_.shards.publish_to_nodes(publish,
                                    {.tenant = source.tenant,
                                     .publisher = source.full_hash(needs_.settings),
-                                    .author = source.author()},
+                                    .author = source.author(),
+                                    .stamp = stamp_},
                                    nodes_);
   }
   const mqtt::Publish* to_store = needs_.settings.shards.is_in_memory ? nullptr : retained;
@@ -243,6 +247,7 @@ bool Forwarding::hand_to_shards(const mqtt::Publish& publish, const mqtt::Publis
   ShardPublisher::Source from{.tenant = source.tenant,
                               .publisher = source.full_hash(needs_.settings),
                               .author = source.author(),
+                              .stamp = stamp_,
                               .shards = shards_,
                               .retained = retained,
                               .routed = source.received,

@@ -96,7 +96,8 @@ class Forwarding {
   std::vector<routing::Destination> threads_;
   std::vector<NodeId> nodes_;
   std::vector<ShardId> shards_;
-  std::vector<ShardId> only_for_groups_;     // These of `shards_` have no other subscriber.
+  std::vector<ShardId> only_for_groups_;  // These of `shards_` have no other subscriber.
+  records::Stamp stamp_;
   Bytes named_;                              // A GroupList.
   Bytes skipped_;                            // The GroupList that share_out returns.
   std::vector<std::uint64_t> loose_groups_;  // Other matching groups, in a cluster.

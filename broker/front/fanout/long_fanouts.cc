@@ -65,12 +65,12 @@ void LongFanouts::deliver(const Receiver& receiver, PublishLayouts& layouts) {
     // The session gets the message from its shard, unless the message was sent there before the
     // session subscribed. Then only a retained read brings it, so the read must not skip it.
     if (planted(Mutant::kLiveHidesRetained) && slot->retained_reads != nullptr) {
-      retained_->saw_live(*slot, publish.topic);
+      retained_->saw_live(*slot, publish);
     }
     return;
   }
   if (publish.retain && slot->retained_reads != nullptr) {
-    retained_->saw_live(*slot, publish.topic);
+    retained_->saw_live(*slot, publish);
   }
   delivery_->deliver(*slot,
                      {.qos = mqtt::lower(publish.qos, receiver.bits.granted_qos()),

@@ -60,7 +60,9 @@ void Wills::match(const records::WillToMatch& will, Instant now) {
   if (planted(Mutant::kWillsMatchNobody)) {
     fire.destinations = {};
   }
-  const ShardWaiter waiter = publish.retain ? needs_.shards.until_stored({}, now) : ShardWaiter();
+  const ShardWaiter waiter =
+      publish.retain ? needs_.shards.until_stored({}, now, fire.destinations.is_versioned)
+                     : ShardWaiter();
   needs_.link.request(will.shard, std::move(fire), waiter);
 }
 

@@ -34,7 +34,8 @@ void DurableExchange::receive(Connection& connection, const mqtt::Publish& publi
       .tenant = slot.session.key.tenant, .publisher = &slot, .received = now};
   records::Qos2Receive receive{
       slot.in_shard->by, publish.packet_id,
-      to_record(publish, source.tenant, client_hash(slot.session.key, needs_.settings)),
+      to_record(publish, source.tenant, client_hash(slot.session.key, needs_.settings),
+                {.supersedes = needs_.shards.stamps().before(source.tenant, publish, false)}),
       needs_.fanout.destinations(publish, source)};
   if (publish.retain && !publish.dup) {  // A resend may be older than the waiting QoS 0 message.
     needs_.shards.outdate(source.tenant, publish.topic);
@@ -42,8 +43,10 @@ void DurableExchange::receive(Connection& connection, const mqtt::Publish& publi
   ShardWaiter waiter = waiter_of(connection);
   Instant until = kNever;
   if (publish.retain) {
-    waiter = needs_.shards.until_stored(waiter, now);
-    until = needs_.leases.knows_all_routes(now) ? needs_.leases.all_known_until() : kNever;
+    const bool is_versioned = receive.destinations.is_versioned;
+    waiter = needs_.shards.until_stored(waiter, now, is_versioned);
+    until = !is_versioned && needs_.leases.knows_all_routes(now) ? needs_.leases.all_known_until()
+                                                                 : kNever;
   }
   const std::size_t ordered_bytes =
       receive.destinations.is_ordered

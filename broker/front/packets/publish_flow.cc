@@ -85,7 +85,7 @@ Acceptance::Question question_of(const session::Session& session, const mqtt::Pu
     slot.in_shard->has_retained = true;
   }
   if (packet->retain && slot.retained_reads != nullptr) {
-    needs_.retained.saw_live(slot, packet->topic);  // Even if No Local hides it from this client.
+    needs_.retained.saw_live(slot, *packet);  // Even if No Local hides it from this client.
   }
   if (packet->qos == Qos::kExactlyOnce && !note_qos2(connection, packet->packet_id)) {
     return;

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "broker/front/common/mutant.h"
 #include "broker/front/shards/message_bytes.h"
 
 namespace godwit::front {
@@ -75,7 +76,8 @@ void Retained::send(std::uint64_t number, const Read& read, SessionSlot& slot,
   const auto& seen_live = slot.retained_reads->seen_live;
   if (!seen_live.empty()) {
     const auto seen = seen_live.find(std::string(message.topic().text()));
-    if (seen != seen_live.end() && seen->second > number) {
+    if (seen != seen_live.end() && seen->second.next_read > number &&
+        records::hides(seen->second.version, message.retained_version())) {
       return;
     }
   }
@@ -85,6 +87,10 @@ void Retained::send(std::uint64_t number, const Read& read, SessionSlot& slot,
     return;
   }
   if (comes_from_shard(slot, publish.qos, reader.qos)) {
+    // A gateway takes the end of a read to mean that the topic has no value.
+    if (comes_live(read, publish) && !slot.connection->is_local) {
+      return;
+    }
     for_shard_ += to_record(message, read.tenant, now);
     ++for_shard_count_;
     return;
@@ -98,6 +104,14 @@ void Retained::send(std::uint64_t number, const Read& read, SessionSlot& slot,
                       .all_topics_allowed = reader.all_topics_allowed,
                       .identifiers = {&reader.identifier, identifiers}},
                      layouts_);
+}
+
+bool Retained::comes_live(const Read& read, const mqtt::Publish& kept) const {
+  if (read.versions.empty() || kept.retained_version == 0 || planted(Mutant::kReadsWhatComesLive)) {
+    return false;
+  }
+  const ShardId shard = link_->shard_of(read.tenant, kept.topic.text());
+  return kept.retained_version > read.versions[shard.value() % read.versions.size()];
 }
 
 // The number must fit into the 56 bits of ShardWaiter::number.

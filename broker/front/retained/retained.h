@@ -34,7 +34,7 @@ class Retained {
            RetainedHome& home, Mailroom& mailroom, ShardLink& link, FrontProbe& probe);
 
   // Records that a live publish with RETAIN goes to a subscriber that has reads in progress.
-  void saw_live(SessionSlot& slot, mqtt::TopicName topic);
+  void saw_live(SessionSlot& slot, const mqtt::Publish& live);
 
   // The subscription that asks for retained messages.
   struct Reader {
@@ -74,7 +74,9 @@ class Retained {
   }
 
   // Called when this node knows all messages that were retained before the read's `begin`.
-  void caught_up(std::uint64_t number);
+  // `versions` are those of records::ReadBegins, and `behind` is as above.
+  void caught_up(std::uint64_t number, std::vector<std::uint64_t> versions = {},
+                 std::uint64_t behind = 0);
   // Called when a session in a shard has taken a slice and its queue is empty again. `reader` is
   // the number that the request to the shard carried.
   void taken_by_shard(std::uint64_t reader);
@@ -116,6 +118,7 @@ class Retained {
     // The positions last reported to the session's shard. A position from a process with another
     // thread count tells which topics to skip (`was_read`).
     ReadPositions told;
+    std::vector<std::uint64_t> versions;  // As in records::ReadBegins; empty if there was none.
 
     // Returns the memory that the read uses, apart from its records.
     [[nodiscard]] std::size_t cost() const;
@@ -147,6 +150,8 @@ class Retained {
                                       const SessionSlot& slot);
   // Returns true if an earlier connection read the topic in a process with another thread count.
   [[nodiscard]] bool was_read(const Read& read, mqtt::TopicName topic) const;
+  // Returns true if the topic's shard sends this value to the reader's shard as a live message.
+  [[nodiscard]] bool comes_live(const Read& read, const mqtt::Publish& kept) const;
   // Returns true if no more messages fit into the slice for a session's queue.
   [[nodiscard]] bool is_slice_full(const SessionSlot& slot) const;
   // Returns the number that identifies the session in its shard's reply.

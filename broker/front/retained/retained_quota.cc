@@ -141,7 +141,7 @@ Instant RetainedQuota::next_deadline() const {
 
 void RetainedQuota::look() {
   phase_ = Phase::kLooks;
-  needs_.pending_retained.then([this] {
+  needs_.pending_retained.then_all([this] {
     in_line_then_ = line_.size();
     if (needs_.link.is_clustered()) {
       needs_.link.await_retained(std::nullopt, {ShardWaiter::Kind::kRetainedQuota, 0});

@@ -22,15 +22,18 @@ constexpr std::size_t kOutputAhead = std::size_t{128} << 10U;
 
 }  // namespace
 
-void Retained::saw_live(SessionSlot& slot, mqtt::TopicName topic) {
+void Retained::saw_live(SessionSlot& slot, const mqtt::Publish& live) {
   RetainedReads& reads = *slot.retained_reads;
   if (reads.seen_live.size() > kSeenLiveMax) {
     return;  // The reads are over: each ends when it next advances.
   }
   const bool is_new =
-      reads.seen_live.insert_or_assign(std::string(topic.text()), next_number_).second;
+      reads.seen_live
+          .insert_or_assign(std::string(live.topic.text()),
+                            RetainedReads::Live{next_number_, live.retained_version})
+          .second;
   if (is_new) {
-    const std::size_t bytes = topic.text().size() + kSeenLiveEntryBytes;
+    const std::size_t bytes = live.topic.text().size() + kSeenLiveEntryBytes;
     reads.seen_live_bytes += bytes;
     probe_->retained_reads_changed(0, bytes);
   }
@@ -62,7 +65,7 @@ std::uint64_t Retained::prepare(SessionSlot& slot, mqtt::TopicFilter filter, con
 
 std::size_t Retained::Read::cost() const {
   constexpr std::size_t kNodesBytes = 112;  // Two tree nodes in the session's RetainedReads.
-  return sizeof(Read) + kNodesBytes + filter.size();
+  return sizeof(Read) + kNodesBytes + filter.size() + versions.size() * sizeof(std::uint64_t);
 }
 
 std::size_t Retained::replace_reader(const SessionSlot& slot, std::string_view filter,
@@ -106,15 +109,21 @@ void Retained::begin(std::uint64_t number, std::uint64_t behind) {
   const auto of = filter.has_wildcard()
                       ? std::nullopt
                       : std::optional(link_->shard_of(read->second.tenant, filter.pattern()));
-  link_->await_retained(of, {ShardWaiter::Kind::kRead, number});
+  const ShardId reader = sessions_->at(read->second.subscriber).in_shard->shard;
+  link_->await_retained(of, {ShardWaiter::Kind::kRead, number},
+                        settings_->shards.reads_once ? std::optional(reader) : std::nullopt);
 }
 
-void Retained::caught_up(std::uint64_t number) {
+void Retained::caught_up(std::uint64_t number, std::vector<std::uint64_t> versions,
+                         std::uint64_t behind) {
   const auto read = reads_.find(number);
   if (read == reads_.end()) {
     return;
   }
   read->second.begun = true;
+  read->second.behind = std::max(read->second.behind, behind);
+  probe_->retained_reads_changed(0, versions.size() * sizeof(std::uint64_t));
+  read->second.versions = std::move(versions);
   if (look_ahead(number, read->second)) {
     wake_session_of(read->second);
     return;

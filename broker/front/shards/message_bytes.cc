@@ -13,7 +13,8 @@ std::string to_record(const mqtt::Message& message, TenantId tenant, Instant now
                                 .properties = message.properties(),
                                 .payload = message.payload(),
                                 .qos = message.qos(),
-                                .retain = message.retain()};
+                                .retain = message.retain(),
+                                .version = message.retained_version()};
   if (message.expiry_interval_seconds()) {
     record.lifetime = std::chrono::duration_cast<std::chrono::milliseconds>(
         std::max(Duration::zero(), message.deadline() - now));
@@ -22,19 +23,21 @@ std::string to_record(const mqtt::Message& message, TenantId tenant, Instant now
 }
 
 std::string to_record(const mqtt::Publish& publish, TenantId tenant, std::uint64_t publisher,
-                      records::Epoch epoch) {
-  return std::string(to_shared_record(publish, tenant, publisher, epoch));
+                      const Ordering& ordering) {
+  return std::string(to_shared_record(publish, tenant, publisher, ordering));
 }
 
 SharedText to_shared_record(const mqtt::Publish& publish, TenantId tenant, std::uint64_t publisher,
-                            records::Epoch epoch) {
+                            const Ordering& ordering) {
   records::MessageRecord record{.tenant = tenant,
                                 .topic = publish.topic,
                                 .payload = publish.payload,
                                 .qos = publish.qos,
                                 .retain = publish.retain,
                                 .publisher = publisher,
-                                .epoch = epoch};
+                                .epoch = ordering.epoch,
+                                .stamp = ordering.stamp,
+                                .supersedes = ordering.supersedes};
   if (publish.message_expiry_interval) {
     record.lifetime = std::chrono::seconds(*publish.message_expiry_interval);
   }
@@ -63,6 +66,7 @@ mqtt::Publish to_publish(const records::MessageRecord& record, std::chrono::mill
   publish.properties = record.properties;
   publish.qos = record.qos;
   publish.retain = record.retain;
+  publish.retained_version = record.version;
   if (record.lifetime) {
     // MQTT-3.3.2-6, E-075: the interval is reduced by the whole seconds waited, but not below 0.
     const auto left = std::chrono::ceil<std::chrono::seconds>(*record.lifetime - age);

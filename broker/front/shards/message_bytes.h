@@ -15,13 +15,19 @@
 
 namespace godwit::front {
 
+// These fields of a record keep it in order with other messages.
+struct Ordering {
+  records::Epoch epoch = {};  // It is set if a later connection of the client could overtake.
+  records::Stamp stamp = {};
+  Bytes supersedes = {};
+};
+
 // Returns a message record (broker/records). `publisher` is a client_hash, or 0 for no client.
-// `epoch` is set for a message that a later connection of its client could overtake.
 [[nodiscard]] std::string to_record(const mqtt::Publish& publish, TenantId tenant,
-                                    std::uint64_t publisher, records::Epoch epoch = {});
+                                    std::uint64_t publisher, const Ordering& ordering = {});
 // Returns that record in a buffer which the publishes to several shards can share.
 [[nodiscard]] SharedText to_shared_record(const mqtt::Publish& publish, TenantId tenant,
-                                          std::uint64_t publisher, records::Epoch epoch = {});
+                                          std::uint64_t publisher, const Ordering& ordering = {});
 // Returns the record of a message that has waited here, with its remaining lifetime.
 [[nodiscard]] std::string to_record(const mqtt::Message& message, TenantId tenant, Instant now);
 

@@ -44,12 +44,19 @@ void OrderedPublishes::begin(std::uint64_t pending_ack, const records::Destinati
   bytes_ += bytes;
 }
 
-bool OrderedPublishes::follow(std::uint64_t pending_ack, Instant now) {
+bool OrderedPublishes::follow(std::uint64_t pending_ack, Instant now, bool is_extended) {
   const auto found = unstored_.extract(pending_ack);
   if (found.empty()) {
     return false;
   }
-  const Unstored& one = found.mapped();
+  Unstored& one = found.mapped();
+  for (std::uint16_t shard = 0; is_extended && shard < link_->shard_count(); ++shard) {
+    one.to.shards.emplace_back(shard);
+  }
+  if (one.to.shards.empty() && one.to.nodes.empty()) {
+    bytes_ -= one.bytes;
+    return false;
+  }
   // The publishes of one lane batch share a request.
   std::vector<records::Request>& requests = link_->mail().requests;
   const auto last = waits_.find(last_);

@@ -33,7 +33,8 @@ class OrderedPublishes {
   // Notes a QoS 1 publish that is on its way to `to.retained`.
   void begin(std::uint64_t pending_ack, const records::Destinations& to, std::size_t record_bytes);
   // That shard has the publish. Returns true if its acknowledgement has to wait for the copies.
-  [[nodiscard]] bool follow(std::uint64_t pending_ack, Instant now);
+  // `is_extended` is that of records::Done.
+  [[nodiscard]] bool follow(std::uint64_t pending_ack, Instant now, bool is_extended);
   // That shard may not get the publish.
   void forget(std::uint64_t pending_ack);
 

@@ -8,20 +8,33 @@ namespace godwit::front {
 
 std::uint64_t PendingRetained::begin(const Write& write) {
   under_way_.emplace(++last_, write);
+  if (!write.is_versioned) {
+    unversioned_.insert(last_);
+  }
   return last_;
 }
 
 PendingRetained::Write PendingRetained::end(std::uint64_t number) {
   const auto ended = under_way_.extract(number);
-  waiting_.done_before(under_way_.empty() ? last_ + 1 : under_way_.begin()->first);
+  unversioned_.erase(number);
+  waiting_.done_before(empty() ? last_ + 1 : *unversioned_.begin());
+  waiting_for_all_.done_before(under_way_.empty() ? last_ + 1 : under_way_.begin()->first);
   return ended.empty() ? Write() : ended.mapped();
 }
 
 void PendingRetained::then(std::function<void()> next) {
-  if (under_way_.empty() || planted(Mutant::kConfirmsBeforeKept)) {
+  if (empty() || planted(Mutant::kConfirmsBeforeKept)) {
     next();
   } else {
     waiting_.add(last_, std::move(next));
+  }
+}
+
+void PendingRetained::then_all(std::function<void()> next) {
+  if (under_way_.empty()) {
+    next();
+  } else {
+    waiting_for_all_.add(last_, std::move(next));
   }
 }
 

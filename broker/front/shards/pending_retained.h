@@ -16,6 +16,7 @@
 #include <functional>
 #include <map>
 
+#include <set>
 #include "base/time.h"
 #include "broker/front/shards/shard_link.h"
 #include "broker/front/shards/when_done.h"
@@ -27,6 +28,7 @@ class PendingRetained {
   struct Write {
     ShardWaiter waiter;  // The party that waits until the message is stored.
     Instant routed;
+    bool is_versioned = false;  // Its topic's leader adds receivers, so no route waits for it.
   };
 
   // Starts to track a message and returns its number.
@@ -34,14 +36,18 @@ class PendingRetained {
   // Stops tracking a message: it is stored, or its outcome will never be known.
   Write end(std::uint64_t number);
 
-  // Calls `next` when all messages that are tracked now have ended, or at once if there are none.
+  // Calls `next` when the messages without a version that are tracked now have ended, or at once.
   void then(std::function<void()> next);
-  [[nodiscard]] bool empty() const { return under_way_.empty(); }
+  [[nodiscard]] bool empty() const { return unversioned_.empty(); }
+  // Waits for those with a version too.
+  void then_all(std::function<void()> next);
 
  private:
   std::uint64_t last_ = 0;
   std::map<std::uint64_t, Write> under_way_;
+  std::set<std::uint64_t> unversioned_;
   WhenDone waiting_;
+  WhenDone waiting_for_all_;
 };
 
 }  // namespace godwit::front

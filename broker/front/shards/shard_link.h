@@ -106,8 +106,9 @@ class ShardLink {
 
   // Asks for a reply when all fronts of this node know the messages that were retained before this
   // call. `of` limits the request to one shard.
-  void await_retained(std::optional<ShardId> of, ShardWaiter waiter) {
-    mail_.retained_barriers.push_back({settings_->self, token_of(waiter), of});
+  void await_retained(std::optional<ShardId> of, ShardWaiter waiter,
+                      std::optional<ShardId> reader = {}) {
+    mail_.retained_barriers.push_back({settings_->self, token_of(waiter), of, false, reader});
   }
 
   // Returns a ticket that is reached when the replicas of this node have all that was acknowledged

@@ -42,7 +42,9 @@ void ShardPublisher::send(const mqtt::Publish& publish, const Source& source, Sh
     }
     return;
   }
-  const SharedText record = to_shared_record(publish, source.tenant, source.publisher);
+  const SharedText record =
+      to_shared_record(publish, source.tenant, source.publisher,
+                       {.supersedes = stamps_.before(source.tenant, publish)});
   if (source.retained != nullptr) {
     outdate(source.tenant, publish.topic);
     const bool is_itself = source.retained == &publish;
@@ -69,15 +71,17 @@ void ShardPublisher::send(const mqtt::Publish& publish, const Source& source, Sh
 void ShardPublisher::send_ordered(const mqtt::Publish& publish, const Source& source,
                                   const records::Destinations& to, std::uint64_t pending_ack) {
   outdate(source.tenant, publish.topic);
-  const SharedText record = to_shared_record(publish, source.tenant, source.publisher);
+  const SharedText record =
+      to_shared_record(publish, source.tenant, source.publisher,
+                       {.supersedes = stamps_.before(source.tenant, publish)});
   const ShardWaiter waiter{ShardWaiter::Kind::kPublish, pending_ack};
   if (!to.is_ordered) {  // Nobody subscribes.
     store_retained(publish, source, std::string(record), waiter);
     return;
   }
   ordered_.begin(pending_ack, to, record.size());
-  enqueue(*to.retained, records::with_itinerary(record, to), until_stored(waiter, source.routed),
-          source);
+  enqueue(*to.retained, records::with_itinerary(record, to),
+          until_stored(waiter, source.routed, to.is_versioned), source);
 }
 
 bool ShardPublisher::is_storing(TenantId tenant, const mqtt::TopicName& topic) const {
@@ -98,19 +102,22 @@ void ShardPublisher::store_retained(const mqtt::Publish& publish, const Source& 
           link_->is_clustered() ? until_stored(waiter, source.routed) : waiter, source);
 }
 
-ShardWaiter ShardPublisher::until_stored(ShardWaiter waiter, Instant routed) {
-  return {ShardWaiter::Kind::kRetainedStored,
-          pending_retained_->begin({.waiter = waiter, .routed = routed})};
+ShardWaiter ShardPublisher::until_stored(ShardWaiter waiter, Instant routed, bool is_versioned) {
+  return {
+      ShardWaiter::Kind::kRetainedStored,
+      pending_retained_->begin({.waiter = waiter, .routed = routed, .is_versioned = is_versioned})};
 }
 
 void ShardPublisher::publish_to_nodes(const mqtt::Publish& publish, const Source& source,
                                       const std::vector<NodeId>& nodes) {
-  link_->mail().node_publishes.push_back(
-      {nodes, to_record(publish, source.tenant, source.publisher, source.author.epoch)});
+  link_->mail().node_publishes.push_back({nodes, to_record(publish, source.tenant, source.publisher,
+                                                           {source.author.epoch, source.stamp})});
 }
 
 void ShardPublisher::store_newest(const mqtt::Publish& publish, const Source& source) {
-  std::string record = records::to_retain(to_record(publish, source.tenant, source.publisher));
+  std::string record = records::to_retain(
+      to_record(publish, source.tenant, source.publisher,
+                {.stamp = source.stamp, .supersedes = stamps_.before(source.tenant, publish)}));
   const std::string name = name_of(source.tenant, publish.topic);
   const auto [at, is_first] = storing_.try_emplace(name);
   Storing& storing = at->second;

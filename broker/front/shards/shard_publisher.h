@@ -21,6 +21,7 @@
 #include "broker/front/shards/pending_acks.h"
 #include "broker/front/shards/pending_retained.h"
 #include "broker/front/shards/shard_link.h"
+#include "broker/front/shards/stamps.h"
 #include "broker/mqtt/codec/packet.h"
 #include "broker/records/commands/command.h"
 #include "broker/records/group_list.h"
@@ -30,14 +31,15 @@ namespace godwit::front {
 
 class ShardPublisher {
  public:
-  ShardPublisher(ShardLink& link, PendingRetained& pending_retained)
-      : link_(&link), pending_retained_(&pending_retained), ordered_(link) {}
+  ShardPublisher(const FrontSettings& settings, ShardLink& link, PendingRetained& pending_retained)
+      : link_(&link), pending_retained_(&pending_retained), ordered_(link), stamps_(settings) {}
 
   // The origin of a publish, and the shards that match it.
   struct Source {
     TenantId tenant;
     std::uint64_t publisher = 0;  // The publisher's client_hash; 0 means no client.
     records::Author author = {};
+    records::Stamp stamp = {};
     std::span<const ShardId> shards;
     // The topic's new retained message, usually the publish itself. Null means no change.
     const mqtt::Publish* retained = nullptr;
@@ -51,7 +53,8 @@ class ShardPublisher {
   void outdate(TenantId tenant, const mqtt::TopicName& topic);
   // Returns the waiter for a request that carries a retained message. PendingRetained tracks the
   // message until the reply comes. The reply is then passed on to `waiter`.
-  [[nodiscard]] ShardWaiter until_stored(ShardWaiter waiter, Instant routed);
+  [[nodiscard]] ShardWaiter until_stored(ShardWaiter waiter, Instant routed,
+                                         bool is_versioned = false);
   // Returns the shard that stores the retained message of a topic.
   [[nodiscard]] ShardId shard_of(TenantId tenant, mqtt::TopicName topic) const {
     return link_->shard_of(tenant, topic.text());
@@ -65,6 +68,7 @@ class ShardPublisher {
   void send_ordered(const mqtt::Publish& publish, const Source& source,
                     const records::Destinations& to, std::uint64_t pending_ack);
   [[nodiscard]] OrderedPublishes& ordered() { return ordered_; }
+  [[nodiscard]] Stamps& stamps() { return stamps_; }
   // Sends the publish to the clients connected to `nodes`, at most once and without a reply.
   void publish_to_nodes(const mqtt::Publish& publish, const Source& source,
                         const std::vector<NodeId>& nodes);
@@ -107,6 +111,7 @@ class ShardPublisher {
   ShardLink* link_;
   PendingRetained* pending_retained_;
   OrderedPublishes ordered_;
+  Stamps stamps_;
   std::size_t storing_bytes_ = 0;
   std::map<std::string, Storing> storing_;                    // By tenant and topic.
   std::unordered_map<std::uint64_t, std::string> by_number_;  // Keys of `storing_`, by number.

@@ -27,8 +27,13 @@ struct RetainedReads {
   std::set<std::pair<std::string_view, std::uint64_t>> by_filter;
   bool ready = false;  // The session is in Retained's list of sessions that may continue.
   // The topics on which a live message with RETAIN has arrived during the reads. A read skips such
-  // a topic if the read's number is lower than the number stored here.
-  std::map<std::string, std::uint64_t> seen_live;
+  // a topic if the read's number is lower than the number stored here, and the kept
+  // version is not newer.
+  struct Live {
+    std::uint64_t next_read = 0;
+    std::uint64_t version = 0;
+  };
+  std::map<std::string, Live> seen_live;
   std::size_t seen_live_bytes = 0;
 };
 

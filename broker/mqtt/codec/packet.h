@@ -65,6 +65,8 @@ struct Publish {
   // list. The encoder writes these fields and skips the same two properties in `properties`.
   std::uint16_t topic_alias = 0;                         // 0: none.
   std::optional<std::uint32_t> message_expiry_interval;  // Seconds.
+  // No packet has this field. A cluster orders the RETAIN messages of a topic by it; 0 means none.
+  std::uint64_t retained_version = 0;
 };
 
 // PUBACK, PUBREC, PUBREL and PUBCOMP have the same layout.

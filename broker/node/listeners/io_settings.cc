@@ -4,6 +4,7 @@
 
 #include "base/os/clocks.h"
 #include "broker/front/common/rates/rate_ledger.h"
+#include "broker/front/common/retained_writes.h"
 #include "broker/node/listeners/gateway_settings.h"
 #include "broker/node/listeners/listeners.h"
 
@@ -51,6 +52,7 @@ front::FrontSettings front_settings(const config::Config& config, const HashKey&
   settings.memory_budget_bytes = config.limits.memory_budget_bytes;
   if (config.io_threads > 1) {
     settings.memory_use = std::make_shared<front::MemoryUse>(config.io_threads);
+    settings.retained_writes = std::make_shared<front::RetainedWrites>();
   }
   return settings;
 }

@@ -178,8 +178,9 @@ struct Destinations {
   std::vector<ShardId> shards;
   std::vector<NodeId> nodes;
   std::optional<ShardId> retained;
-  std::string groups;       // A GroupList of the shared groups whose shards are in `shards`.
-  bool is_ordered = false;  // Only `retained` gets the message, and passes it on (P-24).
+  std::string groups;         // A GroupList of the shared groups whose shards are in `shards`.
+  bool is_ordered = false;    // Only `retained` gets the message, and passes it on (P-24).
+  bool is_versioned = false;  // That shard also numbers it, and adds receivers (P-10).
   friend bool operator==(const Destinations&, const Destinations&) = default;
 };
 

@@ -34,6 +34,7 @@ class CommandReader {
     }
     destinations.groups = from.groups();
     destinations.is_ordered = from.is_ordered();
+    destinations.is_versioned = from.is_ordered() && from.is_versioned();
     fields_.expect(!destinations.is_ordered || destinations.retained.has_value());
     return destinations;
   }

@@ -33,6 +33,7 @@ void set_destinations(pb::Destinations& to, const Destinations& destinations) {
   }
   to.set_groups(destinations.groups);
   to.set_is_ordered(destinations.is_ordered);
+  to.set_is_versioned(destinations.is_versioned);
 }
 
 // Fills the protobuf command that is passed to the constructor.

@@ -5,9 +5,19 @@
 namespace godwit::records {
 namespace {
 
-Bytes itinerary_bytes(const Destinations& destinations, const std::optional<Origin>& origin) {
+constexpr std::uint64_t kHasOrigin = 0x01;
+constexpr std::uint64_t kIsVersioned = 0x02;
+constexpr std::uint64_t kIsExtended = 0x04;
+
+}  // namespace
+
+Bytes itinerary_bytes(const Destinations& destinations, const std::optional<Origin>& origin,
+                      bool is_extended) {
   Bytes bytes;
-  put_big_endian(bytes, origin ? 1 : 0, 1);
+  put_big_endian(bytes,
+                 (origin ? kHasOrigin : 0) | (destinations.is_versioned ? kIsVersioned : 0) |
+                     (is_extended ? kIsExtended : 0),
+                 1);
   if (origin) {
     put_big_endian(bytes, origin->shard.value(), 2);
     put_big_endian(bytes, origin->session.value(), 8);
@@ -25,7 +35,10 @@ Bytes itinerary_bytes(const Destinations& destinations, const std::optional<Orig
   return bytes;
 }
 
-}  // namespace
+bool is_extended(const MessageRecord& message) {
+  return !message.itinerary.empty() &&
+         (std::to_integer<std::uint64_t>(message.itinerary[0]) & kIsExtended) != 0;
+}
 
 SharedText with_itinerary(std::string_view record, const Destinations& destinations,
                           const std::optional<Origin>& origin) {
@@ -53,8 +66,10 @@ std::string receipt_for(const Origin& origin) {
 std::optional<Itinerary> itinerary_of(const MessageRecord& message, std::uint16_t shard_count) {
   BigEndianReader reader(message.itinerary);
   const auto small = [&] { return static_cast<std::uint16_t>(reader.number(2)); };
-  Itinerary itinerary;
-  if (reader.number(1) != 0) {
+  const std::uint64_t flags = reader.number(1);
+  Itinerary itinerary{.destinations = {.is_versioned = (flags & kIsVersioned) != 0},
+                      .is_extended = is_extended(message)};
+  if ((flags & kHasOrigin) != 0) {
     itinerary.origin = Origin{ShardId(small()), SessionNumber(reader.number(8)),
                               mqtt::PacketId(small()), WillNumber(reader.number(8))};
   }

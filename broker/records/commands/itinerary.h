@@ -3,7 +3,8 @@
 // In a record with `to_retain`, the itinerary says where that shard sends the live copies. Any
 // other record with an itinerary is a receipt: it tells the origin that all copies have arrived.
 //
-//   has an origin u8, [its shard u16, session u64, packet id u16, will u64]
+//   flags u8   bit 0: has an origin; from feature level 4 on, 1: is versioned; 2: is extended
+//   [the origin: its shard u16, session u64, packet id u16, will u64]
 //   count u32, shards u16; count u32, nodes u64
 //
 // Pure; thread: any.
@@ -30,8 +31,13 @@ struct Origin {
 struct Itinerary {
   std::optional<Origin> origin;
   Destinations destinations;  // The shards, nodes and groups of the live copies.
+  bool is_extended =
+      false;  // The topic's leader has added a shard that the publisher did not name.
 };
 
+[[nodiscard]] Bytes itinerary_bytes(const Destinations& destinations,
+                                    const std::optional<Origin>& origin, bool is_extended = false);
+[[nodiscard]] bool is_extended(const MessageRecord& message);
 // Takes a valid record for subscribers. Returns the record for the shard of its topic.
 [[nodiscard]] SharedText with_itinerary(std::string_view record, const Destinations& destinations,
                                         const std::optional<Origin>& origin = {});

@@ -36,6 +36,7 @@ struct AttachReply {
   ShardId shard;
   Attachment attachment;  // The process opens sessions under this attachment from now on.
   LaneSequence taken;     // Last message that the shard has taken from the process's lane.
+  LaneSequence last_extended = {};  // As in LaneRow.
 };
 
 // Carries messages to a shard, on the lane of a process or of another shard (P-2).
@@ -52,6 +53,7 @@ struct LaneStatus {
   bool is_taken = true;
   // If there are any, the batch is refused because its process has not applied these (P-27).
   Cutoffs cutoffs = {};
+  LaneSequence last_extended = {};  // As in LaneRow.
 };
 
 // Allows a process to own sessions of a shard and to rely on its routes for a few more seconds
@@ -80,11 +82,16 @@ struct ReadQuery {
   // other shards have taken these of the messages that it has for them (P-10).
   enum class Behind : std::uint8_t { kNothing, kRetained, kAll };
   Behind behind = Behind::kNothing;
+  // From feature level 4 on: the sessions that read are in this shard. The leader replies when its
+  // earlier live copies for that shard and for the sender have arrived.
+  std::optional<ShardId> reader = {};
 };
 struct ReadIndex {
   ShardId shard;
   std::uint64_t number = 0;
   std::uint64_t index = 0;
+  std::optional<ShardId> reader = {};
+  std::uint64_t version = 0;  // Higher versions come to the readers live.
 };
 
 // Carries a QoS 0 message to a node that its writer cannot reach, through exactly one node that

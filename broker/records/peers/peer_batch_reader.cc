@@ -156,8 +156,9 @@ class PeerBatchReader {
                                      *std::move(command)});
     }
     for (const pb::ReadQuery& query : from.read_queries()) {
-      peer_batch.read_queries.push_back(
-          {shard(query.shard()), query.number(), reason(query.behind(), ReadQuery::Behind::kAll)});
+      peer_batch.read_queries.push_back({shard(query.shard()), query.number(),
+                                         reason(query.behind(), ReadQuery::Behind::kAll),
+                                         reader_in(query)});
     }
   }
 
@@ -182,14 +183,14 @@ class PeerBatchReader {
           {shard(lease.shard()), lease.request(), lease.routes(), Attachment(lease.attachment())});
     }
     for (const pb::AttachReply& attach_reply : from.attach_replies()) {
-      peer_batch.attach_replies.push_back({shard(attach_reply.shard()),
-                                           Attachment(attach_reply.attachment()),
-                                           LaneSequence(attach_reply.taken())});
+      peer_batch.attach_replies.push_back(
+          {shard(attach_reply.shard()), Attachment(attach_reply.attachment()),
+           LaneSequence(attach_reply.taken()), LaneSequence(attach_reply.last_extended())});
     }
     for (const pb::LaneStatus& news : from.lanes()) {
       peer_batch.lanes.push_back({shard(news.shard()), fields_.lane(news.lane()),
-                                  LaneSequence(news.sequence()), news.is_taken(),
-                                  cutoffs_in(news)});
+                                  LaneSequence(news.sequence()), news.is_taken(), cutoffs_in(news),
+                                  LaneSequence(news.last_extended())});
     }
     peer_batch.answers.reserve(static_cast<std::size_t>(from.answers_size()));
     for (pb::Answer& answer : *from.mutable_answers()) {
@@ -202,7 +203,8 @@ class PeerBatchReader {
       }
     }
     for (const pb::ReadIndex& index : from.read_indexes()) {
-      peer_batch.read_indexes.push_back({shard(index.shard()), index.number(), index.index()});
+      peer_batch.read_indexes.push_back(
+          {shard(index.shard()), index.number(), index.index(), reader_in(index), index.version()});
     }
   }
 
@@ -311,6 +313,9 @@ class PeerBatchReader {
     const auto shard = fields_.narrow<ShardId>(value);
     fields_.expect(check_.is_there(shard));
     return shard;
+  }
+  std::optional<ShardId> reader_in(const auto& from) {
+    return from.has_reader() ? std::optional(shard(from.reader())) : std::nullopt;
   }
   // Each node has its own limit on a filter's levels, so no such limit applies here.
   static bool is_filter(std::string_view text) {

@@ -156,7 +156,8 @@ class AnswerWriter {
   void operator()(const ConnectionLost& /*lost*/) const { CHECK(false); }
   void operator()(const CutOff& /*cut*/) const { CHECK(false); }
   void operator()(const RoutesSwept& /*swept*/) const { CHECK(false); }
-  void operator()(const PiecesAllowed& /*allowed*/) const { CHECK(false); }
+  void operator()(const FeaturesTold& /*told*/) const { CHECK(false); }
+  void operator()(const ReadBegins& /*begins*/) const { CHECK(false); }
 
  private:
   pb::Answer& to_;
@@ -207,6 +208,9 @@ void write_questions(pb::PeerBatch& to, PeerBatch& peer_batch) {
     one.set_shard(query.shard.value());
     one.set_number(query.number);
     one.set_behind(static_cast<std::uint32_t>(query.behind));
+    if (query.reader) {
+      one.set_reader(query.reader->value());
+    }
   }
 }
 
@@ -223,6 +227,7 @@ void write_answers(pb::PeerBatch& to, PeerBatch& peer_batch, bool shares_message
     one.set_shard(attach_reply.shard.value());
     one.set_attachment(attach_reply.attachment.value());
     one.set_taken(attach_reply.taken.value());
+    one.set_last_extended(attach_reply.last_extended.value());
   }
   for (const LaneStatus& news : peer_batch.lanes) {
     pb::LaneStatus& one = *to.add_lanes();
@@ -230,6 +235,7 @@ void write_answers(pb::PeerBatch& to, PeerBatch& peer_batch, bool shares_message
     one.set_lane(text_of(news.lane));
     one.set_sequence(news.sequence.value());
     one.set_is_taken(news.is_taken);
+    one.set_last_extended(news.last_extended.value());
     write_each(*one.mutable_cutoffs(), news.cutoffs);
   }
   SameMessages same;
@@ -243,6 +249,10 @@ void write_answers(pb::PeerBatch& to, PeerBatch& peer_batch, bool shares_message
     one.set_shard(index.shard.value());
     one.set_number(index.number);
     one.set_index(index.index);
+    one.set_version(index.version);
+    if (index.reader) {
+      one.set_reader(index.reader->value());
+    }
   }
 }
 

@@ -21,8 +21,16 @@
 #include <vector>
 
 #include "broker/records/commands/command.h"
+#include "broker/records/message_record.h"
 
 namespace godwit::records {
+
+struct Superseded {
+  std::uint64_t topic = 0;
+  Stamp last;
+  ShardTime since;
+  friend bool operator==(const Superseded&, const Superseded&) = default;
+};
 
 struct ShardRow {
   ShardTime time;
@@ -30,8 +38,10 @@ struct ShardRow {
   BlockNumber last_block;
   WillNumber last_will;
   Epoch last_epoch;
-  std::uint64_t applied = 0;      // The index of the newest entry of commands in this state.
-  std::uint64_t last_serial = 0;  // See Presence.
+  std::uint64_t applied = 0;       // The index of the newest entry of commands in this state.
+  std::uint64_t last_serial = 0;   // See Presence.
+  std::uint64_t last_version = 0;  // Of a retained message.
+  std::vector<Superseded> superseded = {};
   friend bool operator==(const ShardRow&, const ShardRow&) = default;
 };
 
@@ -54,6 +64,7 @@ struct LaneRow {
   SessionNumber served = {};  // The sessions up to this one have the message after `last`.
   bool is_enrolled = false;   // See Enrolment.
   Witnessing witnessing = Witnessing::kNo;
+  LaneSequence last_extended = {};  // The last message whose itinerary was extended.
   friend bool operator==(const LaneRow&, const LaneRow&) = default;
 };
 
@@ -103,6 +114,7 @@ struct Former {
 struct LiveTopic {
   std::uint64_t hash = 0;
   QueueSequence sequence;
+  std::uint64_t version = 0;
   friend bool operator==(const LiveTopic&, const LiveTopic&) = default;
 };
 

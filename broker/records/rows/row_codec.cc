@@ -91,6 +91,14 @@ Bytes encode(const ShardRow& row) {
   to.set_last_epoch(row.last_epoch.value());
   to.set_applied(row.applied);
   to.set_last_serial(row.last_serial);
+  to.set_last_version(row.last_version);
+  for (const Superseded& one : row.superseded) {
+    pb::Superseded& its = *to.add_superseded();
+    its.set_topic(one.topic);
+    its.set_writer(one.last.writer);
+    its.set_number(one.last.number);
+    its.set_since_ms(to_milliseconds(one.since));
+  }
   return bytes_of(to);
 }
 
@@ -99,13 +107,19 @@ Result<ShardRow, RecordError> decode_shard(ByteView bytes) {
   if (!from) {
     return fail(from.error());
   }
-  return ShardRow{from_milliseconds(from->time_ms()),
-                  SessionNumber(from->last_session()),
-                  BlockNumber(from->last_block()),
-                  WillNumber(from->last_will()),
-                  Epoch(from->last_epoch()),
-                  from->applied(),
-                  from->last_serial()};
+  ShardRow row{from_milliseconds(from->time_ms()),
+               SessionNumber(from->last_session()),
+               BlockNumber(from->last_block()),
+               WillNumber(from->last_will()),
+               Epoch(from->last_epoch()),
+               from->applied(),
+               from->last_serial(),
+               from->last_version()};
+  for (const pb::Superseded& one : from->superseded()) {
+    row.superseded.push_back(
+        {one.topic(), {one.writer(), one.number()}, from_milliseconds(one.since_ms())});
+  }
+  return row;
 }
 
 Bytes encode(const AttachmentRow& row) {
@@ -135,6 +149,7 @@ Bytes encode(const LaneRow& row) {
   to.set_used_ms(to_milliseconds(row.used));
   to.set_opened(row.opened);
   to.set_served(row.served.value());
+  to.set_last_extended(row.last_extended.value());
   to.set_is_enrolled(row.is_enrolled);
   to.set_is_witness(row.witnessing != Witnessing::kNo);
   to.set_is_dismissed(row.witnessing == Witnessing::kDismissed);
@@ -153,7 +168,8 @@ Result<LaneRow, RecordError> decode_lane(ByteView bytes) {
                  from->opened(),
                  SessionNumber(from->served()),
                  from->is_enrolled(),
-                 from->is_witness() ? as_witness : Witnessing::kNo};
+                 from->is_witness() ? as_witness : Witnessing::kNo,
+                 LaneSequence(from->last_extended())};
 }
 
 Bytes encode(const Cutoff& row) {
@@ -219,6 +235,7 @@ Bytes encode(const SessionRow& row) {
   for (const LiveTopic& topic : row.live_topics) {
     pb::LiveTopic& one = *to.add_live_topics();
     one.set_hash(topic.hash);
+    one.set_version(topic.version);
     one.set_sequence(topic.sequence.value());
   }
   return bytes_of(to);
@@ -268,7 +285,7 @@ Result<SessionRow, RecordError> decode_session(ByteView bytes) {
     }
   }
   for (const pb::LiveTopic& topic : from->live_topics()) {
-    row.live_topics.push_back({topic.hash(), QueueSequence(topic.sequence())});
+    row.live_topics.push_back({topic.hash(), QueueSequence(topic.sequence()), topic.version()});
   }
   if (from->has_expires_ms()) {
     row.expires = from_milliseconds(from->expires_ms());

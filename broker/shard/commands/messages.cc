@@ -57,13 +57,11 @@ void Shard::operator()(const records::PublishBatch& batch) {
     // A message that was accepted before is only acknowledged, not published again (P-2).
     if (sequence >= expected || planted(Mutant::kPublishesRepeats)) {
       const ByteView record = rest.first(rest.size() - messages.left());
-      const auto make_group = [&](records::GroupId id) {
-        static_cast<void>(groups_.group_session(message->tenant, id));
-      };
+      if (records::is_extended(*message)) {
+        lanes_.note_extended(batch.lane, sequence);
+      }
       if (is_of_a_process && message->is_for_groups_only) {
-        // The message may be here before the first member's report. One that a shard gives back
-        // ends with its group.
-        message->groups.for_each(make_group);
+        groups_.expect(*message);
       }
       // P-11: a process names a member only in a message that it sends straight.
       if (is_of_a_process && message->target) {

@@ -5,6 +5,7 @@
 #include "broker/records/rows/row_codec.h"
 #include "broker/shard/mutant.h"
 #include "broker/shard/shard.h"
+#include "broker/shard/state/superseded.h"
 
 namespace godwit::shard {
 
@@ -12,6 +13,9 @@ using records::MessageRecord;
 using storage::Table;
 
 void Shard::store_retained(ByteView record, const MessageRecord& message) {
+  if (!takes_its_place(message, counters_) && !planted(Mutant::kSupersededComesBack)) {
+    return;
+  }
   if (setup_.is_clustered) {
     entry_.tell(RetainedStored{std::string(as_text(record))});
   }
@@ -89,7 +93,8 @@ void Shard::give_retained(DurableSession& session, const records::RetainedBatch&
       return;
     }
     records::QueuedMessage copy = copy_by(options, *message);
-    const bool is_outdated = session.reads.is_outdated(batch.filter, hash_of(*message, session));
+    const bool is_outdated =
+        session.reads.is_outdated(batch.filter, hash_of(*message, session), message->version);
     if (copy.qos != mqtt::Qos::kAtMostOnce && !is_outdated) {
       copy.retain = true;  // MQTT-3.3.1-8.
       copies_.give(session, rest.first(rest.size() - messages.left()), std::move(copy));

@@ -21,7 +21,7 @@ bool is_denied(const std::vector<records::Denial>& denials, std::string_view top
 
 void note_live(const MessageRecord& message, DurableSession& session) {
   if (message.retain && !session.reads.empty() && !planted(Mutant::kRetainedAfterNewer)) {
-    session.reads.saw(hash_of(message, session), session.row.next_sequence);
+    session.reads.saw({hash_of(message, session), session.row.next_sequence, message.version});
   }
 }
 

@@ -157,6 +157,11 @@ void Groups::hear_of_member(const MessageRecord& message) {
   serve(group);
 }
 
+void Groups::expect(const MessageRecord& message) {
+  message.groups.for_each(
+      [&](records::GroupId id) { static_cast<void>(group_session(message.tenant, id)); });
+}
+
 DurableSession& Groups::group_session(TenantId tenant, records::GroupId id) {
   const std::string name = records::client_id_of(id);
   if (DurableSession* there = needs_.sessions.find(tenant, name)) {

@@ -63,10 +63,13 @@ class Groups {
   void assign(const records::GroupAssign& assign);
   // Gives the message to each group that it names, if the group's session is in this shard.
   void give_to_groups(const records::MessageRecord& message, Published& published);
+  // Makes the groups that a process's message names, because it may come before the first member's
+  // report. A message that a shard gives back ends with its group instead.
+  void expect(const records::MessageRecord& message);
   void hear_of_member(const records::MessageRecord& message);
-  [[nodiscard]] DurableSession& group_session(TenantId tenant, records::GroupId id);
 
  private:
+  [[nodiscard]] DurableSession& group_session(TenantId tenant, records::GroupId id);
   void tell_group(const DurableSession& session, std::string_view filter,
                   const records::SubscriptionRecord& options, records::MemberReport news,
                   bool later = false);

@@ -15,7 +15,9 @@ void Itineraries::send(const records::Destinations& destinations, const records:
     ++waiting;
     needs_.entry.tell(OutboxAdded{destination, needs_.outboxes.add(destination, std::move(copy))});
   };
-  if (destinations.is_ordered && destinations.retained != needs_.setup.shard) {
+  // The leader adds receivers only in lanes, so a versioned message takes one even to this shard.
+  if (destinations.is_versioned ||
+      (destinations.is_ordered && destinations.retained != needs_.setup.shard)) {
     records::OutboxRow copy = row;
     copy.message = records::with_itinerary(
                        row.message, destinations,
@@ -90,7 +92,11 @@ void Itineraries::follow_itinerary(const MessageRecord& message) {
     arrived(row);
     return;
   }
-  row.message = records::without_itinerary(message);
+  MessageRecord value = message;
+  if (std::exchange(itinerary->destinations.is_versioned, false)) {
+    value.version = ++needs_.counters.last_version;
+  }
+  row.message = records::without_itinerary(value);
   if (itinerary->origin) {
     row.origin = origin.shard;
   }

@@ -83,6 +83,13 @@ class Lanes {
     change(lane).served = last;
   }
 
+  [[nodiscard]] records::LaneSequence last_extended(const records::LaneId& lane) const {
+    const auto found = lanes_.find(lane);
+    return found == lanes_.end() ? records::LaneSequence() : found->second.last_extended;
+  }
+  void note_extended(const records::LaneId& lane, records::LaneSequence sequence) {
+    change(lane).last_extended = sequence;
+  }
   // Returns whether a broadcast or the end of an attachment has begun and is not finished.
   [[nodiscard]] bool has_slices_left() const;
 

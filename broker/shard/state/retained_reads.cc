@@ -1,6 +1,7 @@
 #include "broker/shard/state/retained_reads.h"
 
 #include <utility>
+#include "broker/shard/mutant.h"
 
 namespace godwit::shard {
 
@@ -31,17 +32,17 @@ RetainedReads::Positions RetainedReads::read(std::string_view filter) const {
   return found == reads_.end() ? Positions() : found->second.read;
 }
 
-void RetainedReads::saw(std::uint64_t topic_hash, QueueSequence at) {
-  if (const auto found = live_topics_.find(topic_hash); found != live_topics_.end()) {
-    found->second = at;
-  } else if (live_topics_.size() < kLiveTopicsMax) {
-    live_topics_.emplace(topic_hash, at);
+void RetainedReads::saw(const records::LiveTopic& live) {
+  if (live_topics_.size() < kLiveTopicsMax || live_topics_.contains(live.hash)) {
+    live_topics_[live.hash] = live;
   }
 }
 
-bool RetainedReads::is_outdated(std::string_view filter, std::uint64_t topic_hash) const {
+bool RetainedReads::is_outdated(std::string_view filter, std::uint64_t topic_hash,
+                                std::uint64_t version) const {
   const auto live = live_topics_.find(topic_hash);
-  return live != live_topics_.end() && live->second >= since(filter);
+  return live != live_topics_.end() && live->second.sequence >= since(filter) &&
+         (records::hides(live->second.version, version) || planted(Mutant::kOlderLiveHides));
 }
 
 }  // namespace godwit::shard

@@ -1,5 +1,5 @@
 // RetainedReads tracks the subscriptions of a session that still wait for retained messages. A
-// retained message is outdated if a newer message of its topic was queued meanwhile (P-10).
+// retained message is outdated if it or a newer one of its topic was queued meanwhile (P-10).
 //
 //   SUBSCRIBE t/#      t/1 "new" comes live        retained t/1 "old" is read for it
 //   begin("t/#", 7)    saw(hash of t/1, 7)         is_outdated("t/#", hash of t/1)
@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "broker/records/commands/command.h"
+#include "broker/records/rows/row.h"
 
 namespace godwit::shard {
 
@@ -38,11 +39,12 @@ class RetainedReads {
   [[nodiscard]] Positions read(std::string_view filter) const;
   [[nodiscard]] bool empty() const { return reads_.empty(); }
 
-  // Notes that a message with RETAIN was queued at position `at`.
-  void saw(std::uint64_t topic_hash, records::QueueSequence at);
-  [[nodiscard]] bool is_outdated(std::string_view filter, std::uint64_t topic_hash) const;
+  // Notes that a message with RETAIN was queued.
+  void saw(const records::LiveTopic& live);
+  [[nodiscard]] bool is_outdated(std::string_view filter, std::uint64_t topic_hash,
+                                 std::uint64_t version) const;
 
-  using LiveTopics = std::map<std::uint64_t, records::QueueSequence>;  // By hash.
+  using LiveTopics = std::map<std::uint64_t, records::LiveTopic>;  // By hash.
   [[nodiscard]] const LiveTopics& live_topics() const { return live_topics_; }
 
  private:

@@ -71,8 +71,8 @@ void Sessions::flush_session(DurableSession& session, storage::Batch& to) {
       planted(Mutant::kQueueHeadNotWritten) ? session.queue.head().page : session.queue.head().row;
   write_members(session, keys_, writer_);
   session.row.live_topics.clear();
-  for (const auto& [hash, sequence] : session.reads.live_topics()) {
-    session.row.live_topics.push_back({hash, sequence});
+  for (const auto& [hash, live] : session.reads.live_topics()) {
+    session.row.live_topics.push_back(live);
   }
   if (planted(Mutant::kGrantNotWritten)) {
     records::SessionRow without_grant = session.row;
@@ -93,7 +93,7 @@ void Sessions::load(SessionNumber last) {
         session->number = records::session_of(key);
         session->queue = Queue(row.queued_messages, {row.head_page, row.head_sequence});
         for (const records::LiveTopic& topic : std::exchange(row.live_topics, {})) {
-          session->reads.saw(topic.hash, topic.sequence);
+          session->reads.saw(topic);
         }
         session->row = std::move(row);
         session->stored = true;

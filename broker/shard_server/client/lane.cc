@@ -71,7 +71,7 @@ void Lane::taken(LaneSequence last, Answers& answers) {
   while (!waiting_.empty() && first_ <= last) {
     const Publish& first = waiting_.front().publish;
     bytes_ -= first.record.size();
-    answers.tell(first.from, Done{first.token});
+    answers.tell(first.from, Done{first.token, first_ <= last_extended_});
     waiting_.pop_front();
     first_ = records::after(first_);
     denials_ = 0;

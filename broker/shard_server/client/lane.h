@@ -31,6 +31,8 @@ class Lane {
   // Returns the next unsent messages, up to `bytes_max` of records but at least one, or nothing if
   // all are sent. Their lifetimes are reduced by the whole seconds that they waited here (P-14).
   [[nodiscard]] std::optional<records::PublishBatch> next_batch(std::size_t bytes_max, Instant now);
+  // Notes the last message to which the shard's leader has added receivers. Call it before `taken`.
+  void note_extended(records::LaneSequence last) { last_extended_ = last; }
   // Answers and removes the messages up to `last`, which the shard has taken.
   void taken(records::LaneSequence last, Answers& answers);
   // Resumes after an attach reply: the shard has taken everything up to `last` and nothing more.
@@ -101,6 +103,7 @@ class Lane {
   std::deque<Waiting> waiting_;
   std::size_t sent_ = 0;  // Number of messages in `waiting_` that are sent.
   std::size_t bytes_ = 0;
+  records::LaneSequence last_extended_;
   NodeId node_;  // It is 0 until there is a cutoff.
   records::CutoffTable cutoffs_;
   bool is_suspended_ = false;

@@ -198,6 +198,7 @@ void ShardClient::take_attach_reply(const records::AttachReply& attach_reply, An
   if (is_first) {
     attachment_ = attach_reply.attachment;
   }
+  lane_.note_extended(attach_reply.last_extended);
   lane_.take_attach_reply(attach_reply.taken, answers);
 }
 

@@ -110,6 +110,9 @@ enum class Mutant : std::uint32_t {
   kCutoffsStayAtHome = 711,    // Peer batches carry no cutoffs.
   kTrustsUnreported = 712,     // A new leader cuts off no clients of a node that it has not heard.
   kGivesUpSilently = 713,      // A lane gives publishes up, and their shard may still take them.
+  kNoLateReceivers = 716,  // Only the publisher's front chooses the receivers of a RETAIN message.
+  kAddsByOldRoutes = 717,  // The topic's leader relies on routes without a lease.
+  kReadsBeforeCopies = 718,  // A read does not wait for earlier entries and live copies.
 };
 
 }  // namespace godwit::shard_server

@@ -6,6 +6,7 @@
 
 #include "broker/access/authentication/logins.h"
 #include "broker/access/rules/policy.h"
+#include "broker/shard_server/leader/late_receivers.h"
 
 namespace godwit::shard_server {
 
@@ -22,6 +23,7 @@ struct LeaderRules {
   // cause the case in which the flag matters, so it stays off until every other node has reported
   // its version.
   bool counts_late_acks = false;
+  LateReceivers late_receivers{0};
 };
 
 }  // namespace godwit::shard_server

@@ -127,6 +127,11 @@ void Leadership::take(Request request, NodeId asker, bool is_asked_again, Answer
     registrar_.begin_open(*opens);
     pending.client_hash = opens->client_hash;
   }
+  // Copies in outboxes are awaited once their message is applied, so the wait needs no entry.
+  if (pending.goal.arrival && !pending.goal.arrival->last.empty() && knows_all()) {
+    replies_.add(std::move(pending), since_, answers);
+    return;
+  }
   proposals_.add(std::move(request.command), std::move(pending));
 }
 
@@ -178,7 +183,7 @@ std::optional<raft::Payload> Leadership::next_entry(Instant now) {
       (proposals_.due(sessions, now) <= now || is_due(now))) {
     const bool may_have_broadcasts = slices && sessions.size() > needs_.limits.slice_sessions_max;
     proposals_.fill(entry, may_have_broadcasts ? &shard() : nullptr, now);
-    complete(entry);
+    complete(entry, now);
   } else if (entry.commands.empty()) {
     return std::nullopt;
   }
@@ -190,7 +195,7 @@ bool Leadership::is_due(Instant now) const {
   return due && *due <= needs_.replica.clock().at(now);
 }
 
-void Leadership::complete(records::Entry& entry) {
+void Leadership::complete(records::Entry& entry, Instant now) {
   entry.cutoffs = needs_.cutoffs.take_news(cutoffs_logged_);
   std::erase_if(entry.cutoffs,
                 [&](const auto& one) { return shard().lanes().cutoffs().includes(one); });
@@ -209,6 +214,9 @@ void Leadership::complete(records::Entry& entry) {
       opens->attachment = attachment_;
     } else if (auto* acks = std::get_if<records::Acks>(&command)) {
       acks->count_until_fenced = needs_.rules.counts_late_acks;
+    } else if (auto* batch = std::get_if<records::PublishBatch>(&command);
+               batch != nullptr && needs_.identity.is_clustered) {
+      needs_.rules.late_receivers.add_to(*batch, now);
     }
   }
   if (needs_.rules.writes_verdicts) {

@@ -120,7 +120,7 @@ class Leadership {
   [[nodiscard]] bool is_full_for(const records::Command& command, std::size_t bytes) const;
   [[nodiscard]] bool is_due(Instant now) const;
   // Fills in the fields that only the leader knows.
-  void complete(records::Entry& entry);
+  void complete(records::Entry& entry, Instant now);
 
   const Needs needs_;
   const raft::LogIndex leads_from_;

@@ -43,10 +43,6 @@ void Payloads::unreachable(NodeId node) {
 }
 
 void Payloads::advance(Instant now, records::Answers& answers) {
-  if (identity_.is_clustered && identity_.has(membership::Feature::kLargePayloads) &&
-      !std::exchange(are_fronts_told_, true)) {
-    answers.tell_every(identity_.thread_count, records::PiecesAllowed());
-  }
   transfers_.advance(now);
   intake_.advance(now, answers);
 }

@@ -80,7 +80,6 @@ class Payloads {
   std::map<raft::GroupId, LogUses> logs_;
   std::map<replica::SnapshotId, PayloadRefs> of_chunks_;  // These chunks are not written yet.
   PayloadRefs of_snapshots_;
-  bool are_fronts_told_ = false;
 };
 
 }  // namespace godwit::shard_server

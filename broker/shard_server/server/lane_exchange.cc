@@ -141,6 +141,7 @@ void LaneExchange::take_over(Handover& handover) {
 
 void LaneExchange::hear_of_own_lane(Lane& lane, const records::LaneStatus& status) {
   if (status.is_taken) {
+    lane.note_extended(status.last_extended);
     lane.taken(status.sequence, router_.to_fronts());
   } else if (!status.cutoffs.empty()) {
     lane.cut_off(status.cutoffs, router_.to_fronts());

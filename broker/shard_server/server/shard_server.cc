@@ -245,6 +245,13 @@ void ShardServer::begin_turn() {
   }
   begun_ = shards_.now();
   shards_.busy().wake_due(begun_);
+  if (const ServerIdentity& self = shards_.identity();
+      self.is_clustered && std::exchange(told_level_, self.level) != self.level) {
+    router_.to_fronts().tell_every(
+        self.thread_count, records::FeaturesTold{self.has(membership::Feature::kLargePayloads),
+                                                 self.has(membership::Feature::kRetainedVersions),
+                                                 BigEndianReader(self.process.bytes).number(8)});
+  }
   storage_.payloads().advance(begun_, router_.to_fronts());
   if (peers_.exist()) {
     take_held_input(storage_, shards_.driver(), batches_);

@@ -86,6 +86,7 @@ class ShardServer {
   void begin_turn();
   void end_turn();
   [[nodiscard]] Workers& workers() { return workers_; }
+  [[nodiscard]] LateReceivers& late_receivers() { return proposer_.late_receivers(); }
   [[nodiscard]] Answers take_answers();
   [[nodiscard]] std::vector<replica::CommitWork> take_work();
   // The result is always empty on a single node.
@@ -128,7 +129,8 @@ class ShardServer {
  private:
   const Duration heartbeat_interval_;
   Instant last_turn_ = Instant::min();
-  Instant begun_;  // The start of the present turn.
+  Instant begun_;                 // The start of the present turn.
+  std::uint32_t told_level_ = 0;  // The fronts know the features of this level.
   RaftEvents events_;
   // Each of these uses only those above it.
   Probe probe_;

@@ -97,7 +97,8 @@ struct Performer::Handlers {
 
   void operator()(const records::Cutoff& cutoff) const { performer.router_.send(cutoff); }
   void operator()(const shard::LaneTaken& taken) const {
-    performer.lanes_.tell({local.id, taken.lane, taken.last, true});
+    performer.lanes_.tell(
+        {local.id, taken.lane, taken.last, true, {}, shard.lanes().last_extended(taken.lane)});
   }
   void operator()(const shard::LaneRefused& refused) const {
     performer.lanes_.tell({local.id, refused.lane, refused.expected, false, refused.cutoffs});
@@ -173,7 +174,8 @@ void Performer::attach(LocalShard& local, const shard::Attached& attached) {
   if (process == nullptr) {
     return;
   }
-  const records::AttachReply reply{local.id, attached.attachment, attached.last};
+  const records::AttachReply reply{local.id, attached.attachment, attached.last,
+                                   local.replica->shard().lanes().last_extended(attached.process)};
   auto registered = std::exchange(process->registered, std::nullopt);
   if (process->node == identity_.node) {
     // Reset the shard client first if the attachment has changed. Otherwise it would ignore this

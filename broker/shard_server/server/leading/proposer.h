@@ -19,13 +19,15 @@ class Proposer {
         peer_sessions_(peer_sessions),
         router_(router),
         performer_(performer),
-        rules_{.counts_late_acks = !shards.identity().is_clustered} {}
+        rules_{.counts_late_acks = !shards.identity().is_clustered,
+               .late_receivers = LateReceivers(shards.identity().shard_count)} {}
 
   // These functions set the LeaderRules; ShardServer describes the first two.
   void use(const access::Logins* logins, bool is_incomplete);
   void set_policy(const access::Policy& policy);
   void set_has_room(bool has_room) { rules_.has_room = has_room; }
   void set_letter_flow(records::LetterFlow flow);
+  [[nodiscard]] LateReceivers& late_receivers() { return rules_.late_receivers; }
   // Notes that a node has connected, and whether its version understands a leader's verdicts.
   void met(NodeId node, bool knows_verdicts);
   void partners_changed();

@@ -13,6 +13,9 @@ namespace godwit::shard_server {
 // --- the readers of this process -----------------------------------------------------------------
 
 void RetainedBarriers::ask_leaders(Instant now) {
+  for (const records::ReadQuery& query : topic_reads_.take_queries(now)) {
+    ask(query);
+  }
   if (now < reads_.next_deadline()) {
     return;
   }
@@ -26,19 +29,26 @@ void RetainedBarriers::ask_leaders(Instant now) {
   for (const ShardId shard : asked) {
     const auto behind =
         shards_.current(shard) == nullptr ? of_outlines : records::ReadQuery::Behind::kNothing;
-    if (planted(Mutant::kReadsUnconfirmed)) {
-      reads_.answered({shard, reads_.number(), 0});
-    } else if (const auto leader = shards_.leader_of(shard)) {
-      if (peer_sessions_.is_open(*leader)) {
-        peer_sessions_.to(*leader).read_queries.push_back({shard, reads_.number(), behind});
-      }
-    } else {
-      read_index({shard, reads_.number()}, shards_.identity().node);
-    }
+    ask({shard, reads_.number(), behind});
+  }
+}
+
+void RetainedBarriers::ask(const records::ReadQuery& query) {
+  if (planted(Mutant::kReadsUnconfirmed)) {
+    answered({query.shard, query.number, 0, query.reader, UINT64_MAX});
+  } else if (const auto leader = shards_.leader_of(query.shard); !leader) {
+    read_index({.shard = query.shard, .number = query.number, .reader = query.reader},
+               shards_.identity().node);
+  } else if (peer_sessions_.is_open(*leader)) {
+    peer_sessions_.to(*leader).read_queries.push_back(query);
   }
 }
 
 void RetainedBarriers::answer_readers() {
+  for (const auto& [node, index] : topic_reads_.take_replies()) {
+    reply(node, index);
+  }
+  topic_reads_.answer_readers();
   look_at_outboxes();
   const auto applied = [this](ShardId shard) { return shards_.known().at(shard).applied(); };
   const std::vector<Reads::Reader> readers = reads_.take_done(applied);
@@ -140,7 +150,7 @@ void RetainedBarriers::look_at_outboxes() {
 
 void RetainedBarriers::read_index(const records::ReadQuery& query, NodeId asker) {
   if (const auto held = held_queries_.find({asker, query.shard});
-      held != held_queries_.end() && held->second.number == query.number) {
+      !query.reader && held != held_queries_.end() && held->second.number == query.number) {
     return;  // The query is repeated while it waits.
   }
   const raft::ReadToken token(++last_read_);
@@ -156,6 +166,10 @@ void RetainedBarriers::read_ready(ShardId shard, raft::ReadToken token) {
   }
   using Behind = records::ReadQuery::Behind;
   const auto& [node, asked] = query.mapped();
+  if (asked.reader) {
+    topic_reads_.hold(node, asked);
+    return;
+  }
   HeldQuery held{asked.number, {}};
   if (asked.behind != Behind::kNothing && !planted(Mutant::kEdgeReadsBeforeOutboxes)) {
     add_promised(shards_.at(shard), asked.behind == Behind::kAll, held.promised);
@@ -169,13 +183,19 @@ void RetainedBarriers::read_ready(ShardId shard, raft::ReadToken token) {
 }
 
 void RetainedBarriers::reply(NodeId node, ShardId shard, std::uint64_t number) {
-  LocalShard& local = shards_.at(shard);
-  const records::ReadIndex index{shard, number, local.replica->applied().value()};
+  reply(node, {shard, number, shards_.at(shard).replica->applied().value()});
+}
+
+void RetainedBarriers::reply(NodeId node, const records::ReadIndex& index) {
+  LocalShard& local = shards_.at(index.shard);
   if (node == shards_.identity().node) {
-    reads_.answered(index);
+    answered(index);
     return;
   }
   peer_sessions_.to(node).read_indexes.push_back(index);
+  if (index.reader) {
+    shards_.driver().tell_commit(group_of(index.shard));
+  }
   if (local.leadership) {
     local.leadership->feeds().promise(node, local.replica->applied());
   }

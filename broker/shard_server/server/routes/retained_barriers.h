@@ -1,7 +1,8 @@
 // RetainedBarriers makes a front wait before a client reads retained messages, until every
 // acknowledged retained message has arrived on this node (P-10). It asks the leaders for the rounds
 // of peers/reads.h, and answers such queries for the shards that are led here. The administration
-// waits in the same way, and also for the messages on their way to queues.
+// waits in the same way, and also for the messages on their way to queues. From feature level 4 on,
+// subscriptions take the shorter way of topic_reads.h.
 //
 // Owned by the shard server, used on its thread. On a node that is alone, only the administration
 // uses it. Pure.
@@ -14,6 +15,7 @@
 
 #include "broker/shard_server/peers/reads.h"
 #include "broker/shard_server/server/answer_router.h"
+#include "broker/shard_server/server/routes/topic_reads.h"
 
 namespace godwit::shard_server {
 
@@ -25,16 +27,26 @@ class RetainedBarriers {
   // --- the readers of this process ---------------------------------------------------------------
 
   void wait(const records::RetainedBarrier& barrier) {
+    if (barrier.reader) {
+      topic_reads_.wait(barrier);
+      return;
+    }
     ++readers_;
     reads_.wait({barrier});
   }
-  [[nodiscard]] bool has_readers() const { return readers_ > 0 || !held_queries_.empty(); }
+  [[nodiscard]] bool has_readers() const {
+    return readers_ > 0 || !held_queries_.empty() || !topic_reads_.empty();
+  }
   void ask_leaders(Instant now);
-  void answered(const records::ReadIndex& index) { reads_.answered(index); }
+  void answered(const records::ReadIndex& index) {
+    index.reader ? topic_reads_.answered(index) : reads_.answered(index);
+  }
   void answer_readers();
   // Begins the first rounds anew that may rely on the outboxes of the shard's replica.
   void source_changed(ShardId shard);
-  [[nodiscard]] Instant next_deadline() const { return reads_.next_deadline(); }
+  [[nodiscard]] Instant next_deadline() const {
+    return std::min(reads_.next_deadline(), topic_reads_.next_deadline());
+  }
 
   // --- queries to the leaders here ---------------------------------------------------------------
 
@@ -71,6 +83,8 @@ class RetainedBarriers {
   // Removes the messages that have arrived, and returns true if none is left.
   [[nodiscard]] bool have_arrived(std::vector<Promised>& promised);
   void reply(NodeId node, ShardId shard, std::uint64_t number);
+  void reply(NodeId node, const records::ReadIndex& index);
+  void ask(const records::ReadQuery& query);
   [[nodiscard]] std::vector<Promised> promised_by_all(bool covers_queues) const;
   void look_at_outboxes();
 
@@ -79,6 +93,7 @@ class RetainedBarriers {
   AnswerRouter& router_;
   std::size_t readers_ = 0;
   Reads reads_;
+  TopicReads topic_reads_{shards_, router_};
   std::vector<BehindOutboxes> behind_outboxes_;
   std::map<raft::ReadToken, Query> queries_;
   std::map<std::pair<NodeId, ShardId>, HeldQuery> held_queries_;

@@ -1,0 +1,14 @@
+// RetainedWrites is what the fronts of a node know together about RETAIN messages on their way.
+//
+// Thread: any.
+#pragma once
+
+#include "broker/front/common/unstored_values.h"
+
+namespace godwit::front {
+
+struct RetainedWrites {
+  UnstoredValues unstored;  // In a cluster.
+};
+
+}  // namespace godwit::front
