@@ -1,7 +1,7 @@
 add_room(front
   SOURCES dispatch.cc front.cc parts.cc shard_answers.cc
           common/probe.cc common/queue_rules.cc
-          common/rates/rate_ledger.cc common/rates/rate_plan.cc
+          common/rates/rate_ledger.cc common/rates/rate_plan.cc common/topic_ways.cc
           connections/admission/rate_gate.cc delivery/throttle.cc
           connections/admission/admission.cc connections/admission/admission_report.cc
           connections/admission/admission_window.cc connections/auth_flow.cc
@@ -24,7 +24,7 @@ add_room(front
           packets/route_wait.cc packets/subscribe_flow.cc packets/subscribe_order.cc
           packets/subscribe_replies.cc
           retained/retained.cc retained/retained_home.cc retained/retained_quota.cc
-          retained/retained_reads.cc retained/retained_to_shard.cc
+          retained/retained_reads.cc retained/retained_to_shard.cc retained/way_waits.cc
           shards/message_bytes.cc shards/pending_acks.cc shards/pending_retained.cc
           shards/shard_link.cc shards/shard_publisher.cc
           state/client_events.cc state/connect_packet.cc state/connection.cc state/connector_peer.cc state/session_table.cc
@@ -34,7 +34,7 @@ add_room(front
           common/memory_use.h common/queue_rules.h common/settings.h common/weighing.h
           common/rates/fading_map.h common/rates/rate.h common/rates/rate_ledger.h
           common/rates/rate_plan.h common/rates/selector.h common/unstored_values.h
-          common/retained_writes.h
+          common/retained_writes.h common/topic_ways.h
           connections/admission/rate_gate.h delivery/throttle.h
           connections/admission/admission.h connections/admission/admission_report.h
           connections/admission/admission_window.h connections/admission/patience.h
@@ -58,6 +58,7 @@ add_room(front
           packets/route_wait.h packets/subscribe_flow.h packets/subscribe_order.h
           packets/subscribe_replies.h
           retained/retained.h retained/retained_home.h retained/retained_quota.h
+          retained/way_waits.h
           shards/held_leases.h shards/message_bytes.h shards/pending_acks.h
           shards/pending_retained.h shards/shard_link.h shards/shard_port.h shards/shard_publisher.h
           shards/when_done.h shards/stamps.h

@@ -329,6 +329,7 @@ void Front::stop(std::span<const records::WillToMatch> waiting_wills, Turn& turn
   check_leases(turn);
   parts_->event_publisher.stop(turn.now);
   parts_->long_fanouts.stop();
+  parts_->way_waits.stop();
   while (parts_->long_fanouts.has_work()) {
     parts_->advance_fanouts(turn.now);
   }

@@ -42,10 +42,11 @@ Front::Parts::Parts(const FrontSettings& its_settings,
       groups({settings, shared, group_storage, group_nodes, mailroom, index, probe}),
       long_fanouts(settings.turn.fanout_receivers_max, sessions, delivery, retained, probe),
       forwarding({settings, connections, routes, leases, group_nodes, shared, long_fanouts, shards,
-                  pending_acks}),
+                  pending_acks, way_waits}),
       fanout({settings, sessions, retained_home, groups, shared, long_fanouts, mailroom, index,
               forwarding, shards}),
-      wills({settings, policy, sessions, acceptance, fanout, shards, link, probe}),
+      wills({settings, policy, sessions, acceptance, fanout, shards, link, probe, way_waits,
+             turn_time}),
       subscriptions(settings, policy, index, shared, mailroom, link, probe),
       on_demand(settings, subscriptions, link, wire, probe),
       subscribe_order(connections, pending_acks, wire),
@@ -77,8 +78,8 @@ Front::Parts::Parts(const FrontSettings& its_settings,
       directory({settings, sessions, index, groups, retained_home, lifecycle, turn_time}),
       steering({settings, connections, sessions, subscriptions, retained, delivery, lifecycle, link,
                 probe, stages, turn_time, events}),
-      operator_publishes(
-          {settings, policy, acceptance, fanout, retained_home, pending_acks, probe, turn_time}) {
+      operator_publishes({settings, policy, acceptance, fanout, retained_home, pending_acks, probe,
+                          turn_time, way_waits}) {
   if (settings.retained_writes == nullptr) {
     settings.retained_writes = std::make_shared<RetainedWrites>();
   }

@@ -57,7 +57,7 @@ struct Front::Parts {
   [[nodiscard]] bool holds(Connection& connection, const mqtt::Frame& frame, Instant now) {
     // Large publishes are checked last: a publish that was let through must not be held again.
     return holds_for_session(connection, frame, now) ||
-           retained_quota.holds(connection, frame, now) ||
+           retained_quota.holds(connection, frame, now) || way_waits.holds(connection, frame) ||
            large_publishes.holds(connection, frame, now);
   }
   // Does the same for a connection with a rate, whose packet may also wait for that.
@@ -136,6 +136,7 @@ struct Front::Parts {
   RetainedHome retained_home;
   Retained retained;
   RetainedQuota retained_quota;
+  WayWaits way_waits{settings, connections, link, wire};
   SharedSubscriptions shared;
   GroupNodes group_nodes{settings, link};
   GroupStorage group_storage;

@@ -96,12 +96,25 @@ void stored(Parts& parts, const PendingRetained::Write& write, Instant now, bool
   }
 }
 
+void newest_stored(Parts& parts, std::uint64_t number) {
+  parts.shards.stored(number);
+  for (const ConnectionId id : parts.shards.take_resumable()) {
+    if (Connection* connection = parts.connections.find(id)) {
+      connection->waits_for_retained = false;
+      parts.wire.effect(ResumeInput{id.index});
+    }
+  }
+}
+
 // Handles a request that has succeeded.
 void done(Parts& parts, ShardWaiter waiter, Instant now, bool is_extended = false) {
   switch (waiter.kind) {
     case ShardWaiter::Kind::kPublish:
     case ShardWaiter::Kind::kEarly:
       parts.pending_acks.part_done(waiter.number);
+      break;
+    case ShardWaiter::Kind::kAfterDrain:
+      parts.link.drained();
       break;
     case ShardWaiter::Kind::kDrain:
       parts.subscribe_replies.drained(waiter.number);
@@ -119,13 +132,7 @@ void done(Parts& parts, ShardWaiter waiter, Instant now, bool is_extended = fals
       parts.retained.taken_by_shard(waiter.number);
       break;
     case ShardWaiter::Kind::kNewestStored:
-      parts.shards.stored(waiter.number);
-      for (const ConnectionId id : parts.shards.take_resumable()) {
-        if (Connection* connection = parts.connections.find(id)) {
-          connection->waits_for_retained = false;
-          parts.wire.effect(ResumeInput{id.index});
-        }
-      }
+      newest_stored(parts, waiter.number);
       break;
     case ShardWaiter::Kind::kRetainedStored:
       stored(parts, parts.pending_retained.end(waiter.number), now, is_extended);
@@ -202,6 +209,7 @@ void refused(Parts& parts, ShardWaiter waiter, Instant now) {
       break;
     }
     case ShardWaiter::Kind::kEarly:
+    case ShardWaiter::Kind::kAfterDrain:
     case ShardWaiter::Kind::kDrain:
     case ShardWaiter::Kind::kDeferred:
     case ShardWaiter::Kind::kRoutes:

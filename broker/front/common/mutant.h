@@ -43,6 +43,7 @@ enum class Mutant : std::uint32_t {
   kResendPassesLimits = 703,  // A resend at QoS 2 is accepted at any limit.
   kClosesOldWayAtOnce = 705,  // A change between QoS 0 and above loses what is on its way.
   kReadsWhatComesLive = 719,  // A read brings a value whose predecessors are still to come live.
+  kTwoWaysAtOnce = 720,       // A single node routes the RETAIN messages of a topic on any way.
 };
 
 }  // namespace godwit::front

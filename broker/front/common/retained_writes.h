@@ -3,12 +3,14 @@
 // Thread: any.
 #pragma once
 
+#include "broker/front/common/topic_ways.h"
 #include "broker/front/common/unstored_values.h"
 
 namespace godwit::front {
 
 struct RetainedWrites {
   UnstoredValues unstored;  // In a cluster.
+  TopicWays ways;           // On a single node.
 };
 
 }  // namespace godwit::front

@@ -61,6 +61,14 @@ class Wire {
   [[nodiscard]] Effects& effects() { return effects_; }
   [[nodiscard]] std::size_t output_bytes() const { return output_bytes_; }
 
+  // Lets a connection whose packet was held go on, unless it has ended.
+  void resume_after_shards(Connection* connection) {
+    if (connection != nullptr && connection->is<Open>()) {
+      connection->waits_for_shards = false;
+      effect(ResumeInput{connection->id.index});
+    }
+  }
+
  private:
   // Appends, counts and traces one packet that is no PUBLISH.
   void append_packet(Connection& connection, ByteView packet) {

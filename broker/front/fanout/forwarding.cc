@@ -39,6 +39,9 @@ void Forwarding::find(const mqtt::Publish& publish, const PublishSource& source)
     return;  // QoS 0 messages do not go through a log.
   }
   look_up(source.tenant, publish.topic, threads_);
+  if (publish.retain) {
+    needs_.way_waits.widen(source.tenant, publish.topic, threads_);
+  }
   std::erase_if(threads_, [&](const routing::Destination& destination) {
     const bool is_thread = destination.kind == routing::Destination::Kind::kIoThread;
     if (!is_thread) {

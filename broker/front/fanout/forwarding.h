@@ -11,6 +11,7 @@
 #include "broker/front/fanout/publish_source.h"
 #include "broker/front/fanout/shared/group_nodes.h"
 #include "broker/front/fanout/shared/shared_subscriptions.h"
+#include "broker/front/retained/way_waits.h"
 #include "broker/front/shards/held_leases.h"
 #include "broker/front/shards/pending_acks.h"
 #include "broker/front/shards/shard_publisher.h"
@@ -31,6 +32,7 @@ class Forwarding {
     LongFanouts& long_fanouts;
     ShardPublisher& shards;
     PendingAcks& pending_acks;
+    WayWaits& way_waits;
   };
   explicit Forwarding(const Needs& needs) : needs_(needs) {}
 

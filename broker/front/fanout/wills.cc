@@ -40,6 +40,16 @@ bool Wills::is_allowed(const Author& author, const mqtt::Publish& will, Instant 
 
 void Wills::match(const records::WillToMatch& will, Instant now) {
   const records::MessageRecord record = read_record(will.record);
+  const WayWaits::Write write{record.tenant, record.topic, will.shard};
+  if (!record.retain || needs_.way_waits.may_route(write)) {
+    route(will, now);
+  } else {
+    needs_.way_waits.wait(write, [this, will] { route(will, needs_.turn_time); });
+  }
+}
+
+void Wills::route(const records::WillToMatch& will, Instant now) {
+  const records::MessageRecord record = read_record(will.record);
   const mqtt::Publish publish = to_publish(record, std::chrono::milliseconds(0));
   const access::Principal principal{record.tenant, will.user_name, will.grant};
   records::WillFire fire{.session = will.session, .will = will.will};

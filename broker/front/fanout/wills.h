@@ -22,6 +22,8 @@ class Wills {
     ShardPublisher& shards;
     ShardLink& link;
     FrontProbe& probe;
+    WayWaits& way_waits;
+    const Instant& turn_time;
   };
   explicit Wills(const Needs& needs) : needs_(needs) {}
 
@@ -37,6 +39,7 @@ class Wills {
     bool by_password;  // No certificate has proven the user name.
   };
 
+  void route(const records::WillToMatch& will, Instant now);
   [[nodiscard]] bool is_allowed(const Author& author, const mqtt::Publish& will, Instant now);
   void publish_at_stop(const Author& author, mqtt::Publish publish, PublishSource source);
 

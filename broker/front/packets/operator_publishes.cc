@@ -71,6 +71,19 @@ std::optional<Objection> OperatorPublishes::limit_in_the_way(const Outline& outl
 
 void OperatorPublishes::publish(TenantId tenant, const mqtt::Publish& publish,
                                 std::function<void(bool)> done) {
+  if (!publish.retain || needs_.way_waits.may_route({tenant, publish.topic})) {
+    route(tenant, publish, std::move(done));
+    return;
+  }
+  auto later = [this, tenant, copy = mqtt::MessageRef::make(publish, needs_.now),
+                done = std::move(done)] {
+    route(tenant, mqtt::to_publish(*copy, needs_.now), done);
+  };
+  needs_.way_waits.wait({tenant, publish.topic}, std::move(later));
+}
+
+void OperatorPublishes::route(TenantId tenant, const mqtt::Publish& publish,
+                              std::function<void(bool)> done) {
   if (tenant != kOwnTenant) {
     if (!is_broker_topic(publish.topic)) {
       needs_.probe.publish_received(publish.qos);

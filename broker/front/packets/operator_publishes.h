@@ -35,6 +35,7 @@ class OperatorPublishes {
     PendingAcks& pending_acks;
     FrontProbe& probe;
     const Instant& now;
+    WayWaits& way_waits;
   };
   explicit OperatorPublishes(const Needs& needs) : needs_(needs) {}
 
@@ -58,6 +59,7 @@ class OperatorPublishes {
   void publish(TenantId tenant, const mqtt::Publish& publish, std::function<void(bool)> done);
 
  private:
+  void route(TenantId tenant, const mqtt::Publish& publish, std::function<void(bool)> done);
   [[nodiscard]] std::optional<Objection> limit_in_the_way(const Outline& outline);
 
   Needs needs_;

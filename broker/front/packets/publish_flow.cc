@@ -99,17 +99,13 @@ Acceptance::Question question_of(const session::Session& session, const mqtt::Pu
 
 ByteView PublishFlow::payload_for_shards(const Connection& connection, const mqtt::Frame& frame,
                                          Instant now) const {
-  auto packet =
-      mqtt::decode_publish(frame, decode_context(connection, needs_.settings.limits.codec));
+  const auto packet = peek_publish(connection, frame, needs_.settings.limits.codec);
   if (!needs_.settings.shards.sends_pieces || !packet) {
     return {};
   }
-  if (packet->topic.empty() && connection.aliases != nullptr) {
-    packet->topic = connection.aliases->inbound.find(packet->topic_alias);
-  }
   const session::Session& session = connection.slot()->session;
   const bool is_accepted =
-      !packet->topic.empty() && !is_broker_topic(packet->topic) &&
+      !is_broker_topic(packet->topic) &&
       needs_.policy.authorize(session.subject(),
                               access::Request::to_publish(packet->qos, packet->retain),
                               packet->topic) &&

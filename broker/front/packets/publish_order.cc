@@ -32,12 +32,9 @@ PublishWay way_of(const Connection& connection, const mqtt::Frame& frame,
   if (!topic.empty() && (frame.flags & kRetainFlag) == 0) {
     return {topic};
   }
-  auto publish = mqtt::decode_publish(frame, decode_context(connection, settings.limits.codec));
+  const auto publish = peek_publish(connection, frame, settings.limits.codec);
   if (!publish) {
     return {};
-  }
-  if (topic.empty() && connection.aliases != nullptr && publish->topic_alias != 0) {
-    publish->topic = connection.aliases->inbound.find(publish->topic_alias);
   }
   return {publish->topic.text(), is_ordered(*publish, settings.shards)};
 }
@@ -132,11 +129,7 @@ PublishOrder::Last& PublishOrder::last_exchange_of(const Connection& connection)
 }
 
 void PublishOrder::resume(ConnectionId id) {
-  if (Connection* connection = needs_.connections.find(id);
-      connection != nullptr && connection->is<Open>()) {
-    connection->waits_for_shards = false;
-    needs_.wire.effect(ResumeInput{id.index});
-  }
+  needs_.wire.resume_after_shards(needs_.connections.find(id));
 }
 
 void PublishOrder::end_wait(std::uint64_t number, bool have_arrived) {

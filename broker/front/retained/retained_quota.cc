@@ -41,15 +41,8 @@ bool RetainedQuota::holds_retained(Connection& connection, const mqtt::Frame& fr
 std::optional<RetainedQuota::Client> RetainedQuota::client_of(const Connection& connection,
                                                               const mqtt::Frame& frame,
                                                               Instant now) const {
-  auto publish =
-      mqtt::decode_publish(frame, decode_context(connection, needs_.settings.limits.codec));
+  const auto publish = peek_publish(connection, frame, needs_.settings.limits.codec);
   if (!publish || publish->payload.empty() || publish->message_expiry_interval == 0U) {
-    return std::nullopt;
-  }
-  if (publish->topic.empty() && connection.aliases != nullptr && publish->topic_alias != 0) {
-    publish->topic = connection.aliases->inbound.find(publish->topic_alias);
-  }
-  if (publish->topic.empty()) {
     return std::nullopt;
   }
   return Client{.query = {.client = connection.id,

@@ -10,6 +10,8 @@
 #include <string_view>
 #include <utility>
 
+#include <deque>
+#include <functional>
 #include "broker/front/common/settings.h"
 #include "broker/front/state/in_shard.h"
 #include "broker/records/shard_mail.h"
@@ -42,6 +44,7 @@ struct ShardWaiter {
     kEarly,           // A publish that has its PUBACK already, by its number in PendingAcks.
     kDrain,           // A committed SUBSCRIBE that waits for the messages on the direct way.
     kDeferred,        // A connection with a deferred request, by connection number.
+    kAfterDrain,      // The oldest function that ShardLink::after_drain has got.
   };
   Kind kind = Kind::kNobody;
   std::uint64_t number = 0;  // At most 56 bits.
@@ -104,6 +107,16 @@ class ShardLink {
     mail_.node_barriers.push_back({settings_->self, token_of(waiter), true});
   }
 
+  void after_drain(std::function<void()> next) {
+    after_drains_.push_back(std::move(next));
+    await_drain({ShardWaiter::Kind::kAfterDrain});
+  }
+  // Drains end in order.
+  void drained() {
+    const std::function<void()> next = std::move(after_drains_.front());
+    after_drains_.pop_front();
+    next();
+  }
   // Asks for a reply when all fronts of this node know the messages that were retained before this
   // call. `of` limits the request to one shard.
   void await_retained(std::optional<ShardId> of, ShardWaiter waiter,
@@ -126,6 +139,7 @@ class ShardLink {
 
   const FrontSettings* settings_;
   records::ShardMail mail_;
+  std::deque<std::function<void()>> after_drains_;
   std::uint64_t reached_ = 0;
   std::uint64_t last_ticket_ = 0;  // A barrier is on its way while this is above `reached_`.
 };

@@ -90,4 +90,16 @@ Connection* ConnectionTable::find(const ConnectionId& id) {
   return connection.id == id && !connection.is<Vacant>() ? &connection : nullptr;
 }
 
+std::optional<mqtt::Publish> peek_publish(const Connection& connection, const mqtt::Frame& frame,
+                                          const mqtt::CodecLimits& limits) {
+  if (frame.type != mqtt::PacketType::kPublish) {
+    return std::nullopt;
+  }
+  auto publish = mqtt::decode_publish(frame, decode_context(connection, limits));
+  if (publish && publish->topic.empty() && connection.aliases != nullptr) {
+    publish->topic = connection.aliases->inbound.find(publish->topic_alias);
+  }
+  return publish && !publish->topic.empty() ? std::optional(*publish) : std::nullopt;
+}
+
 }  // namespace godwit::front

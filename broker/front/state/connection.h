@@ -235,4 +235,9 @@ class ConnectionTable {
   std::size_t size_ = 0;
 };
 
+// Decodes a PUBLISH that may have to wait, with the topic of its alias. Returns nothing for any
+// other packet, and for one that is malformed or has an unknown alias.
+[[nodiscard, gnu::noinline]] std::optional<mqtt::Publish> peek_publish(
+    const Connection& connection, const mqtt::Frame& frame, const mqtt::CodecLimits& limits);
+
 }  // namespace godwit::front

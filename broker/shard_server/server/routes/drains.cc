@@ -6,7 +6,7 @@
 namespace godwit::shard_server {
 
 void Drains::wait(const records::NodeBarrier& barrier) {
-  waiting_.push_back({barrier, round_ + kHops, shards_.now() + kPatience});
+  waiting_.push_back({barrier, round_ + kHops, end_of_patience(shards_.now())});
 }
 
 void Drains::hear(NodeId from, const records::PeerBatch& peer_batch) {
@@ -58,7 +58,7 @@ void Drains::begin_round(Instant now) {
 }
 
 void Drains::begin_duty(NodeId asker, std::uint64_t round, Instant now) {
-  duties_[asker] = {round, ++calls_, now + kPatience};
+  duties_[asker] = {round, ++calls_, end_of_patience(now)};
   router_.to_fronts().tell_every(shards_.identity().thread_count,
                                  records::RoutesTold{{}, NodeId(), calls_});
 }

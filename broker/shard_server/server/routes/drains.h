@@ -21,8 +21,8 @@ class Drains {
  public:
   // A RETAIN message at QoS 2 passes the shards of its session and its topic before it arrives.
   static constexpr std::uint64_t kHops = 3;
-  // A wait ends after this time, because of a fault or because a node is too old to reply. What is
-  // still on its way then is for a subscription at QoS 0, and may be lost.
+  // In a cluster a wait ends after this time, because of a fault or because a node is too old to
+  // reply. What is still on its way then is for a subscription at QoS 0, and may be lost.
   static constexpr Duration kPatience = std::chrono::seconds(2);
 
   Drains(const LocalShards& shards, PeerSessions& peer_sessions, AnswerRouter& router)
@@ -63,6 +63,9 @@ class Drains {
     std::optional<std::vector<Mark>> marks = {};
   };
 
+  [[nodiscard]] Instant end_of_patience(Instant now) const {
+    return shards_.identity().is_clustered ? now + kPatience : kNever;
+  }
   void begin_round(Instant now);
   void begin_duty(NodeId asker, std::uint64_t round, Instant now);
   [[nodiscard]] bool is_done(Duty& duty) const;

@@ -1,0 +1,66 @@
+// WayWaits holds back a RETAIN message of this front while its topic has messages on another way
+// (P-29, common/topic_ways.h). A topic with one writer never waits. In a cluster the class does
+// nothing, because the shard of the topic orders.
+//
+// Thread: the front's. Pure.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <utility>
+#include <vector>
+
+#include "broker/front/common/retained_writes.h"
+#include "broker/front/delivery/wire.h"
+#include "broker/front/shards/shard_link.h"
+#include "broker/front/state/session_table.h"
+
+namespace godwit::front {
+
+class WayWaits {
+ public:
+  WayWaits(const FrontSettings& settings, ConnectionTable& connections, ShardLink& link, Wire& wire)
+      : settings_(settings), connections_(connections), link_(link), wire_(wire) {}
+
+  struct Write {
+    TenantId tenant;
+    mqtt::TopicName topic;
+    std::optional<ShardId> through = {};  // As in Way.
+  };
+  // If it returns true, route the message in this turn. Otherwise call `wait`.
+  [[nodiscard]] bool may_route(const Write& write);
+  void wait(const Write& write, std::function<void()> route);
+  // Returns true if this packet has to wait; it is read again after a ResumeInput.
+  [[nodiscard]] bool holds(Connection& connection, const mqtt::Frame& frame) {
+    constexpr unsigned kRetainFlag = 0x01;
+    return (frame.flags & kRetainFlag) != 0 && !settings_.shards.is_clustered &&
+           holds_retained(connection, frame);
+  }
+  // See TopicWays::widen.
+  void widen(TenantId tenant, mqtt::TopicName topic, std::vector<routing::Destination>& to);
+  // Ends all waits for good, because a drain needs fronts that may have stopped.
+  void stop();
+
+ private:
+  // After so many new topics, a drain lets the table forget them.
+  static constexpr std::size_t kUndrainedMax = 1'024;
+  using Key = std::pair<std::uint64_t, std::optional<ShardId>>;
+
+  [[nodiscard]] bool holds_retained(Connection& connection, const mqtt::Frame& frame);
+  [[nodiscard]] Key key_of(const Write& write) const;
+  [[nodiscard]] bool enter(const Key& key);
+  void drain();
+  void release();
+  [[nodiscard]] TopicWays& ways() const { return settings_.retained_writes->ways; }
+
+  const FrontSettings& settings_;
+  ConnectionTable& connections_;
+  ShardLink& link_;
+  Wire& wire_;
+  std::map<Key, std::vector<std::function<void()>>> waiting_;
+  std::size_t undrained_ = 0;
+  bool is_draining_ = false;
+  bool has_stopped_ = false;
+};
+
+}  // namespace godwit::front
