@@ -56,7 +56,7 @@ add_room(front
           packets/large_publishes.h packets/operator_publishes.h packets/publish_flow.h
           packets/publish_order.h shards/ordered_publishes.h
           packets/route_wait.h packets/subscribe_flow.h packets/subscribe_order.h
-          packets/subscribe_replies.h
+          packets/subscribe_replies.h packets/group_leaves.h
           retained/retained.h retained/retained_home.h retained/retained_quota.h
           retained/way_waits.h
           shards/held_leases.h shards/message_bytes.h shards/pending_acks.h

@@ -20,6 +20,7 @@
 #include "broker/front/front.h"
 #include "broker/front/packets/ack_flow.h"
 #include "broker/front/packets/event_publisher.h"
+#include "broker/front/packets/group_leaves.h"
 #include "broker/front/packets/large_publishes.h"
 #include "broker/front/packets/operator_publishes.h"
 #include "broker/front/packets/publish_flow.h"
@@ -58,7 +59,7 @@ struct Front::Parts {
     // Large publishes are checked last: a publish that was let through must not be held again.
     return holds_for_session(connection, frame, now) ||
            retained_quota.holds(connection, frame, now) || way_waits.holds(connection, frame) ||
-           large_publishes.holds(connection, frame, now);
+           group_leaves.holds(connection, frame) || large_publishes.holds(connection, frame, now);
   }
   // Does the same for a connection with a rate, whose packet may also wait for that.
   [[nodiscard, gnu::cold, gnu::noinline]] bool holds_metered(Connection& connection,
@@ -149,6 +150,7 @@ struct Front::Parts {
   Subscriptions subscriptions;
   SessionOnDemand on_demand;
   SubscribeOrder subscribe_order;
+  GroupLeaves group_leaves{settings, connections, link, wire};
   SessionEnd session_end;
   Lifecycle lifecycle;
   ClientMover mover{connections, lifecycle};

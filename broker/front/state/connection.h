@@ -120,6 +120,7 @@ struct Connection {
   bool waits_for_retained : 1 = false;
   bool waits_for_rate : 1 = false;  // Input is paused until a publish is due (delivery/throttle.h).
   bool is_metered : 1 = false;      // Each publish has to pass the throttle.
+  bool has_drained : 1 = false;     // The next UNSUBSCRIBE has waited (packets/group_leaves.h).
   bool queue_refuses : 1 = false;   // The session was opened with QueueLimits::refuses.
   // Nothing more is sent: the client has sent DISCONNECT (MQTT-3.14.4-1), or another connection
   // owns the session (P-9).
