@@ -44,7 +44,7 @@ add_room(front
           connections/ownership/proven_names.h connections/registry.h connections/session_end.h
           connections/session_on_demand.h connections/session_opens.h connections/session_start.h
           connections/steering/client_mover.h connections/steering/directory.h
-          connections/steering/steering.h
+          connections/steering/steering.h connections/stop_rounds.h
           delivery/delivery.h delivery/gateway_port.h delivery/mail.h delivery/mailroom.h
           delivery/packet_trace.h delivery/publish_layouts.h delivery/share_ledger.h
           delivery/stages.h delivery/wire.h

@@ -114,6 +114,9 @@ const Connection& Front::at(ConnectionIndex index) const { return parts_->connec
 }
 
 bool Front::is_settled() const {
+  if (parts_->stop_rounds.is_running()) {
+    return false;
+  }
   if (parts_->event_publisher.has_given_up()) {
     return !parts_->pending_acks.has_one_of_a_client();
   }
@@ -335,12 +338,7 @@ void Front::stop(std::span<const records::WillToMatch> waiting_wills, Turn& turn
   }
   // Wills go out first, so that subscribers receive them before they are disconnected.
   parts_->wills.publish_at_stop(waiting_wills, turn.now);
-  parts_->connections.for_each([&](Connection& connection) {
-    if (!connection.has_client()) {
-      return;
-    }
-    parts_->lifecycle.stop(connection, server_reference);
-  });
+  parts_->stop_rounds.begin(server_reference);
   parts_->take_own_mail(turn.now);
 }
 

@@ -14,6 +14,7 @@
 #include "broker/front/connections/steering/client_mover.h"
 #include "broker/front/connections/steering/directory.h"
 #include "broker/front/connections/steering/steering.h"
+#include "broker/front/connections/stop_rounds.h"
 #include "broker/front/delivery/gateway_port.h"
 #include "broker/front/fanout/shared/group_nodes.h"
 #include "broker/front/fanout/wills.h"
@@ -154,6 +155,7 @@ struct Front::Parts {
   SessionEnd session_end;
   Lifecycle lifecycle;
   ClientMover mover{connections, lifecycle};
+  StopRounds stop_rounds{settings, connections, lifecycle, mailroom};
   SessionStart session_start;
   SessionOpens session_opens;
   ConnectFlow connect_flow;

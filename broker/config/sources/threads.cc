@@ -109,9 +109,6 @@ void choose_io_threads(Config& config, Origins& origins) {
     if (const auto limit = given_divided_limit(origins)) {
       threads.bound(1, fmt::format("{} is set, and more threads would divide it", *limit));
     }
-    if (!config.storage.enabled && !config.cluster.is_edge()) {
-      threads.bound(config.io_threads, "without a store, the wills of a stop need one thread");
-    }
     origins.note("io_threads", 0, origins.of("default_threads"));
   }
   config.io_threads = static_cast<std::uint16_t>(threads.value);

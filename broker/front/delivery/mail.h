@@ -158,10 +158,15 @@ struct GroupBarrier {
   std::uint64_t barrier = 0;
 };
 
+// The sender stops, and has handed over all that it has routed before this round.
+struct StopRound {
+  std::uint8_t round = 0;
+};
+
 using ControlMail =
     std::variant<OpenRequest, OpenAnswer, ClientGone, RouteChange, RouteBarrier, RouteConfirmed,
                  RetainedQuery, RetainedSlice, PlaceQuery, PlaceAnswer, ShareUpdate, ShareReturned,
-                 ShareSettled, GroupNamed, GroupKnown, GroupBarrier>;
+                 ShareSettled, GroupNamed, GroupKnown, GroupBarrier, StopRound>;
 
 struct MailBatch {
   ThreadIndex from;
