@@ -44,12 +44,7 @@ struct TakeEvent {
       parts.lease_guard.opened(shard, opened.owner.connection, now);
     } else {
       rare_branch<"a session is opened after its lease">();
-      if (opened.owner.session == records::SessionNumber()) {
-        parts.link.leave(shard, opened.owner.connection);
-      } else {
-        parts.link.request(shard, records::Close{.by = {opened.owner.session, opened.owner.epoch},
-                                                 .keeps_will = true});
-      }
+      parts.session_end.undo_open(shard, opened.owner);
       parts.session_opens.refused(opened.owner.connection, ReasonCode::kServerUnavailable);
     }
   }

@@ -31,6 +31,7 @@ bool CutoffTable::raise(const Cutoff& cutoff) {
   node.sum -= sum_in(its.cutoff);
   its = {higher_of(cutoff, its.cutoff), ++raises_};
   node.sum += sum_in(its.cutoff);
+  node.raised_at = raises_;
   return true;
 }
 
@@ -72,6 +73,9 @@ Cutoffs CutoffTable::take_news(std::uint64_t& cursor) const {
     return news;
   }
   for (const auto& [node, its] : nodes_) {
+    if (its.raised_at <= cursor) {
+      continue;
+    }
     for (const auto& [shard, one] : its.shards) {
       if (one.at > cursor) {
         news.push_back(one.cutoff);

@@ -61,6 +61,7 @@ class CutoffTable {
   struct OfNode {
     std::map<ShardId, Raised> shards;
     std::uint64_t sum = 0;
+    std::uint64_t raised_at = 0;  // The latest of its shards.
   };
 
   std::map<NodeId, OfNode> nodes_;

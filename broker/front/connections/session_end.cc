@@ -91,6 +91,16 @@ void SessionEnd::close_behind_publishes(ShardId shard, records::Command end, Sha
   });
 }
 
+// A registered client may have published under this connection before.
+void SessionEnd::undo_open(ShardId shard, const records::Owner& owner) {
+  if (owner.session == records::SessionNumber()) {
+    after_publishes([this, shard, owner] { needs_.link.leave(shard, owner.connection); });
+  } else {
+    close_behind_publishes(shard,
+                           records::Close{.by = {owner.session, owner.epoch}, .keeps_will = true});
+  }
+}
+
 void SessionEnd::forget_goodbye(records::ConnectionNumber number) {
   if (const auto one = takes_will_back_.find(number); one != takes_will_back_.end()) {
     takes_will_back_.erase(one);

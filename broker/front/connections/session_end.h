@@ -52,6 +52,9 @@ class SessionEnd {
     return takes_will_back_.contains(number);
   }
 
+  // Ends a connection in its shard that was opened for nobody, or too late.
+  void undo_open(ShardId shard, const records::Owner& owner);
+
  private:
   void after_publishes(std::function<void()> next);
   struct Closing {

@@ -184,13 +184,10 @@ void SessionOpens::opened_late(ShardId shard, const records::Opened& opened, Ses
       slot != nullptr && slot->in_shard != nullptr && slot->in_shard->by == by;
   if (is_in_shard && slot != nullptr && slot->is_registered()) {
     needs_.on_demand.entered(*slot, by);
-  } else if (is_in_shard && !is_told_again) {
-    // The connection has closed meanwhile, and its client never got a CONNACK.
-    needs_.session_end.close_behind_publishes(shard, records::Close{.by = by, .keeps_will = true});
   } else if (slot != nullptr && slot->is_registered()) {
     slot->in_shard->by = by;  // Another leader has registered the client again.
-  } else if (!is_in_shard) {
-    needs_.link.leave(shard, opened.owner.connection);
+  } else if (!is_in_shard || !is_told_again) {
+    needs_.session_end.undo_open(shard, opened.owner);  // The connection has closed meanwhile.
   }
 }
 

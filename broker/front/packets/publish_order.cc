@@ -18,6 +18,16 @@ constexpr std::size_t kOrderTableSize = 8'192;
 // and would hold back the acknowledgements and takeovers of other clients.
 constexpr Duration kArrivalPatience = std::chrono::seconds(5);
 
+constexpr unsigned kRetainBit = 0x01;
+
+mqtt::Qos qos_of(const mqtt::Frame& frame) {
+  return static_cast<mqtt::Qos>((frame.flags >> 1U) & 3U);
+}
+
+bool has_open_exchange(const SessionSlot& slot) {
+  return slot.session.received_qos2.size() > 0 || slot.in_shard->unanswered.size() > 0;
+}
+
 struct PublishWay {
   std::string_view topic;
   bool ordered = false;
@@ -26,10 +36,9 @@ struct PublishWay {
 // Most packets need not be decoded for this. PublishFlow refuses a malformed one.
 PublishWay way_of(const Connection& connection, const mqtt::Frame& frame,
                   const FrontSettings& settings) {
-  constexpr unsigned kRetainFlag = 0x01;
   BigEndianReader body(frame.body);
   const std::string_view topic = as_text(body.run(body.number(2)));
-  if (!topic.empty() && (frame.flags & kRetainFlag) == 0) {
+  if (!topic.empty() && (frame.flags & kRetainBit) == 0) {
     return {topic};
   }
   const auto publish = peek_publish(connection, frame, settings.limits.codec);
@@ -42,7 +51,7 @@ PublishWay way_of(const Connection& connection, const mqtt::Frame& frame,
 // A resent PUBLISH may come before the PUBREL that shows an exchange of an earlier connection.
 bool has_no_exchange(const SessionSlot& slot, const mqtt::Frame& frame) {
   constexpr unsigned kDupFlag = 0x08;
-  return slot.session.received_qos2.size() == 0 && slot.in_shard->unanswered.size() == 0 &&
+  return !has_open_exchange(slot) &&
          (slot.in_shard->arrived_before != 0 || (frame.flags & kDupFlag) == 0);
 }
 
@@ -55,11 +64,13 @@ bool PublishOrder::holds_publish(Connection& connection, const mqtt::Frame& fram
   }
   const PublishWay way = way_of(connection, frame, needs_.settings);
   const std::size_t hash = std::hash<std::string_view>()(way.topic) + connection.id.index.value();
-  const auto qos = static_cast<mqtt::Qos>((frame.flags >> 1U) & 3U);
+  const mqtt::Qos qos = qos_of(frame);
   connection.waits_for_shards = true;  // A wait may end within this call.
   bool waits = true;
   if (way.ordered && needs_.ordered.is_full()) {
     without_room_.push_back(connection.id);
+  } else if (waits_for_other_qos(connection, frame, hash, now)) {
+    rare_branch<"a retained value waits for one at another QoS">();
   } else if (qos == mqtt::Qos::kExactlyOnce) {
     if (has_no_exchange(*connection.slot(), frame)) {
       connection.slot()->in_shard->arrived_before = count_ + 1;
@@ -81,6 +92,21 @@ bool PublishOrder::holds_publish(Connection& connection, const mqtt::Frame& fram
   }
   connection.waits_for_shards = connection.waits_for_shards && waits;
   return waits;
+}
+
+// The standard lets messages at different QoS overtake each other, but the older value would be
+// kept.
+bool PublishOrder::waits_for_other_qos(const Connection& connection, const mqtt::Frame& frame,
+                                       std::size_t hash, Instant now) {
+  if ((frame.flags & kRetainBit) == 0) {
+    return false;
+  }
+  if (qos_of(frame) == mqtt::Qos::kExactlyOnce) {
+    return waits_for_acks(connection, last_of(Table::kAtLeastOnce, hash).ordered);
+  }
+  Last exchanges = last_of(Table::kExactlyOnce, hash);
+  return has_open_exchange(*connection.slot()) &&
+         waits_for_exchanges(connection, exchanges, false, now);
 }
 
 bool PublishOrder::holds_subscription(Connection& connection, const mqtt::Frame& frame,

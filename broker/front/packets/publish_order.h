@@ -70,6 +70,8 @@ class PublishOrder {
   [[nodiscard]] bool holds_subscription(Connection& connection, const mqtt::Frame& frame,
                                         Instant now);
   // These functions arrange for the connection to be resumed if they return true.
+  [[nodiscard]] bool waits_for_other_qos(const Connection& connection, const mqtt::Frame& frame,
+                                         std::size_t hash, Instant now);
   [[nodiscard]] bool waits_for_acks(const Connection& connection, std::uint64_t last);
   [[nodiscard]] bool waits_for_exchanges(const Connection& connection, Last& last, bool ordered,
                                          Instant now);

@@ -67,15 +67,16 @@ std::optional<records::SessionEvent> Registrar::answer_of(const Open& open,
   return std::nullopt;
 }
 
+// The Opens of one process come in order anyway.
 bool Registrar::is_overtaken(const Open& open, const shard::DurableSession* there) const {
   if (open.yields_after == Epoch() || open.registered != Epoch()) {
     return false;
   }
   if (const Client* other = find(open.client_hash)) {
-    return !is_same(other->open, open) && other->open.registered > open.yields_after;
+    return other->open.attachment != open.attachment && other->open.registered > open.yields_after;
   }
   return there != nullptr && there->connected() && may_open(there->row.attachment) &&
-         !is_open(open, *there) && there->row.epoch > open.yields_after;
+         there->row.attachment != open.attachment && there->row.epoch > open.yields_after;
 }
 
 Epoch Registrar::next_epoch() const {

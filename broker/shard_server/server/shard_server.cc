@@ -65,7 +65,7 @@ ShardServer::ShardServer(const ServerPorts& ports, const ServerIdentity& identit
       router_(shards_, peers_.sessions(), probe_),
       lanes_(shards_, peers_.sessions(), router_, probe_),
       performer_(shards_.identity(), router_, lanes_),
-      proposer_(shards_, peers_.sessions(), router_, performer_),
+      proposer_(shards_, peers_, router_, performer_),
       leases_(shards_, peers_, router_, probe_),
       members_({shards_, peers_, storage_, router_, proposer_, leases_, ports.random},
                ports.metrics),

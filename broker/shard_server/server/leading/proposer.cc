@@ -47,7 +47,7 @@ void Proposer::met(NodeId node, bool knows_verdicts) {
 }
 
 void Proposer::partners_changed() {
-  std::vector<NodeId> partners = peer_sessions_.partners();
+  std::vector<NodeId> partners = peers_.sessions().partners();
   std::erase_if(partners, is_edge);  // They apply no entries.
   std::erase_if(knows_verdicts_,
                 [&](const auto& one) { return std::ranges::count(partners, one.first) == 0; });
@@ -64,7 +64,7 @@ void Proposer::lead(LocalShard& local) {
   local.led_term = shards_.core(local.id).term();
   local.leadership.emplace(
       Leadership::Needs{shards_.identity(), shards_.limits(), rules_, *local.replica,
-                        local.client.lane(), peer_sessions_.cutoffs()},
+                        local.client.lane(), peers_.sessions().cutoffs()},
       last, now);
 }
 
@@ -93,7 +93,9 @@ void Proposer::ask(LocalShard& local, Request request, NodeId asker) {
 
 void Proposer::admit(LocalShard& local, Instant now) {
   const auto is_reached = [&](NodeId node) {
-    return node == shards_.identity().node || peer_sessions_.is_open(node);
+    // A cutoff closes the node's registered clients, so one that may be back soon is awaited.
+    return node == shards_.identity().node || peers_.sessions().is_open(node) ||
+           (shards_.identity().has_cutoffs() && !peers_.nobody_reaches(node));
   };
   Answers answers;
   local.leadership->admit(is_reached, has_lease(local.id), now, answers);

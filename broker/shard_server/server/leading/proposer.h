@@ -7,16 +7,16 @@
 #include <map>
 #include <optional>
 
+#include "broker/shard_server/peers/peer_nodes.h"
 #include "broker/shard_server/server/leading/performer.h"
 
 namespace godwit::shard_server {
 
 class Proposer {
  public:
-  Proposer(LocalShards& shards, PeerSessions& peer_sessions, AnswerRouter& router,
-           Performer& performer)
+  Proposer(LocalShards& shards, PeerNodes& peers, AnswerRouter& router, Performer& performer)
       : shards_(shards),
-        peer_sessions_(peer_sessions),
+        peers_(peers),
         router_(router),
         performer_(performer),
         rules_{.counts_late_acks = !shards.identity().is_clustered,
@@ -57,7 +57,7 @@ class Proposer {
   [[nodiscard]] bool is_held(const LocalShard& local) const;
 
   LocalShards& shards_;
-  PeerSessions& peer_sessions_;
+  PeerNodes& peers_;
   AnswerRouter& router_;
   Performer& performer_;
   LeaderRules rules_;
