@@ -86,7 +86,13 @@ void stored(Parts& parts, const PendingRetained::Write& write, Instant now, bool
     rare_branch<"routes lapse while a retained message is stored">();
     disconnect(parts, parts.pending_acks.fail(write.waiter.number));
   }
-  if (!parts.shards.ordered().follow(write.waiter.number, now, is_extended)) {
+  std::vector<ShardId> further;
+  for (std::uint16_t shard = 0; is_extended && shard < parts.link.shard_count(); ++shard) {
+    if (!parts.leases.is_down(ShardId(shard), now)) {
+      further.emplace_back(shard);
+    }
+  }
+  if (!parts.shards.ordered().follow(write.waiter.number, now, further)) {
     parts.pending_acks.part_done(write.waiter.number);
   }
 }

@@ -167,8 +167,7 @@ enum class Refusal : std::uint8_t {
 // The command is committed and applied. The events that it causes were sent before this answer.
 struct Done {
   Token token;
-  bool is_extended =
-      false;  // The publish may have live copies for shards that its front did not name.
+  bool is_extended = false;  // The publish may have more destinations than its front named.
 };
 struct Refused {
   Token token;

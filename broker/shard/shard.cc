@@ -99,6 +99,7 @@ Result<void, ApplyError> Shard::apply(std::uint64_t index, ByteView bytes, Effec
   }
   entry_.index = index;
   entry_.is_level_4 = entry->is_level_4;
+  counters_.is_level_4 = counters_.is_level_4 || entry->is_level_4;
   counters_.applied = index;
   entry_.effects = &effects;
   entry_.denials = std::move(entry->denials);

@@ -69,6 +69,7 @@ class Shard {
   // Returns the newest epoch that an entry has assigned.
   [[nodiscard]] records::Epoch last_epoch() const { return counters_.last_epoch; }
   [[nodiscard]] std::uint64_t last_version() const { return counters_.last_version; }
+  [[nodiscard]] bool needs_level_4() const { return counters_.is_level_4 || last_version() > 0; }
   [[nodiscard]] const Outboxes& outboxes() const { return outboxes_; }
   [[nodiscard]] PayloadUses& payloads() { return payloads_; }
   [[nodiscard]] const Wills& wills() const { return wills_; }

@@ -70,7 +70,10 @@ const mqtt::Publish* Fanout::to_retain(const mqtt::Publish& publish, const Publi
   if (is_wanted_here) {
     to.nodes.push_back(needs_.settings.shards.node);
   }
-  if (is_ordered(publish, needs_.settings.shards)) {
+  // A will at QoS 0 waits in outboxes too, where no read looks for it.
+  if (is_ordered(publish, needs_.settings.shards) ||
+      (to.retained && needs_.settings.shards.has_versions &&
+       publish.message_expiry_interval != 0U)) {
     to.is_versioned = needs_.settings.shards.has_versions;
     to.is_ordered = to.is_versioned || !to.shards.empty() || !to.nodes.empty();
   }

@@ -44,15 +44,14 @@ void OrderedPublishes::begin(std::uint64_t pending_ack, const records::Destinati
   bytes_ += bytes;
 }
 
-bool OrderedPublishes::follow(std::uint64_t pending_ack, Instant now, bool is_extended) {
+bool OrderedPublishes::follow(std::uint64_t pending_ack, Instant now,
+                              const std::vector<ShardId>& further) {
   const auto found = unstored_.extract(pending_ack);
   if (found.empty()) {
     return false;
   }
   Unstored& one = found.mapped();
-  for (std::uint16_t shard = 0; is_extended && shard < link_->shard_count(); ++shard) {
-    one.to.shards.emplace_back(shard);
-  }
+  add_missing(one.to.shards, further);
   if (one.to.shards.empty() && one.to.nodes.empty()) {
     bytes_ -= one.bytes;
     return false;
@@ -65,7 +64,9 @@ bool OrderedPublishes::follow(std::uint64_t pending_ack, Instant now, bool is_ex
       requests.back().token != token_of({ShardWaiter::Kind::kArrival, last_})) {
     ask(*one.to.retained, {}, {.since = now});
   }
-  records::Destinations& all = std::get<records::AwaitArrival>(requests.back().command).outboxes;
+  auto& await = std::get<records::AwaitArrival>(requests.back().command);
+  await.with_all_nodes = await.with_all_nodes || !further.empty();
+  records::Destinations& all = await.outboxes;
   add_missing(all.shards, one.to.shards);
   add_missing(all.nodes, one.to.nodes);
   Wait& wait = waits_.at(last_);

@@ -33,8 +33,9 @@ class OrderedPublishes {
   // Notes a QoS 1 publish that is on its way to `to.retained`.
   void begin(std::uint64_t pending_ack, const records::Destinations& to, std::size_t record_bytes);
   // That shard has the publish. Returns true if its acknowledgement has to wait for the copies.
-  // `is_extended` is that of records::Done.
-  [[nodiscard]] bool follow(std::uint64_t pending_ack, Instant now, bool is_extended);
+  // If the leader has added receivers, they are in the `further` shards or at any node.
+  [[nodiscard]] bool follow(std::uint64_t pending_ack, Instant now,
+                            const std::vector<ShardId>& further);
   // That shard may not get the publish.
   void forget(std::uint64_t pending_ack);
 

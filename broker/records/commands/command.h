@@ -189,6 +189,7 @@ struct AwaitArrival {
   Destinations outboxes = {};     // What waits for these shards and nodes at this entry.
   SessionNumber session = {};     // The QoS 2 publishes of this session; 0 means none.
   mqtt::PacketId packet_id = {};  // Only this one of them; 0 means all.
+  bool with_all_nodes = false;    // `outboxes` includes every node.
   friend bool operator==(const AwaitArrival&, const AwaitArrival&) = default;
 };
 

@@ -40,7 +40,7 @@ class CommandReader {
   }
   Command read(const pb::AwaitArrival& from) {
     return AwaitArrival{destinations(from.outboxes()), SessionNumber(from.session()),
-                        fields_.narrow<mqtt::PacketId>(from.packet_id())};
+                        fields_.narrow<mqtt::PacketId>(from.packet_id()), from.with_all_nodes()};
   }
 
   Command read(const pb::Attach& from) {

@@ -138,6 +138,7 @@ class Writer {
     pb::AwaitArrival& to = *to_.mutable_await_arrival();
     set_destinations(*to.mutable_outboxes(), await.outboxes);
     to.set_session(await.session.value());
+    to.set_with_all_nodes(await.with_all_nodes);
     to.set_packet_id(await.packet_id.value());
   }
   void operator()(const Qos2Release& release) {

@@ -67,8 +67,7 @@ std::optional<Itinerary> itinerary_of(const MessageRecord& message, std::uint16_
   BigEndianReader reader(message.itinerary);
   const auto small = [&] { return static_cast<std::uint16_t>(reader.number(2)); };
   const std::uint64_t flags = reader.number(1);
-  Itinerary itinerary{.destinations = {.is_versioned = (flags & kIsVersioned) != 0},
-                      .is_extended = is_extended(message)};
+  Itinerary itinerary{.destinations = {.is_versioned = (flags & kIsVersioned) != 0}};
   if ((flags & kHasOrigin) != 0) {
     itinerary.origin = Origin{ShardId(small()), SessionNumber(reader.number(8)),
                               mqtt::PacketId(small()), WillNumber(reader.number(8))};

@@ -31,12 +31,11 @@ struct Origin {
 struct Itinerary {
   std::optional<Origin> origin;
   Destinations destinations;  // The shards, nodes and groups of the live copies.
-  bool is_extended =
-      false;  // The topic's leader has added a shard that the publisher did not name.
 };
 
 [[nodiscard]] Bytes itinerary_bytes(const Destinations& destinations,
                                     const std::optional<Origin>& origin, bool is_extended = false);
+// Returns whether the topic's leader has added a destination that the publisher did not name.
 [[nodiscard]] bool is_extended(const MessageRecord& message);
 // Takes a valid record for subscribers. Returns the record for the shard of its topic.
 [[nodiscard]] SharedText with_itinerary(std::string_view record, const Destinations& destinations,

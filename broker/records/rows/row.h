@@ -42,6 +42,7 @@ struct ShardRow {
   std::uint64_t last_serial = 0;   // See Presence.
   std::uint64_t last_version = 0;  // Of a retained message.
   std::vector<Superseded> superseded = {};
+  bool is_level_4 = false;  // Such an entry was applied.
   friend bool operator==(const ShardRow&, const ShardRow&) = default;
 };
 

@@ -92,6 +92,7 @@ Bytes encode(const ShardRow& row) {
   to.set_applied(row.applied);
   to.set_last_serial(row.last_serial);
   to.set_last_version(row.last_version);
+  to.set_is_level_4(row.is_level_4);
   for (const Superseded& one : row.superseded) {
     pb::Superseded& its = *to.add_superseded();
     its.set_topic(one.topic);
@@ -114,7 +115,9 @@ Result<ShardRow, RecordError> decode_shard(ByteView bytes) {
                Epoch(from->last_epoch()),
                from->applied(),
                from->last_serial(),
-               from->last_version()};
+               from->last_version(),
+               {},
+               from->is_level_4()};
   for (const pb::Superseded& one : from->superseded()) {
     row.superseded.push_back(
         {one.topic(), {one.writer(), one.number()}, from_milliseconds(one.since_ms())});

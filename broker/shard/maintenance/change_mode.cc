@@ -52,9 +52,12 @@ records::Entry release_entry(Shard& shard, const ModeChange& change) {
 
 void forget_receipts(Shard& shard) {
   std::map<records::Origin, std::uint32_t> copies;
+  std::set<records::Origin> passed_on;  // All copies of such a message cause one receipt.
   shard.outboxes().for_each(
       [&](const auto& /*to*/, auto /*sequence*/, const records::OutboxRow& row) {
-        ++copies[{row.origin.value_or(shard.id()), row.session, row.packet_id, row.will}];
+        if (!row.origin || passed_on.insert(origin_of(row)).second) {
+          ++copies[{row.origin.value_or(shard.id()), row.session, row.packet_id, row.will}];
+        }
       });
   shard.sessions().for_each([&](DurableSession& session) {
     for (auto& [packet_id, row] : session.received_qos2) {

@@ -69,7 +69,8 @@ void BackupParser::add(ByteView bytes) {
 Result<std::optional<BackupParser::Record>> BackupParser::next() {
   if (!has_first_line_) {
     const std::string_view line = as_text(buffer_).substr(0, kBackupFirstLine.size());
-    if (!kBackupFirstLine.starts_with(line) && !kSecondFormatFirstLine.starts_with(line)) {
+    if (!kBackupFirstLine.starts_with(line) && !kSecondFormatFirstLine.starts_with(line) &&
+        !kThirdFormatFirstLine.starts_with(line)) {
       return fail(Error{line.starts_with("godwit backup ")
                             ? "it has the format of a later version of Godwit"
                             : "it is no backup of Godwit. If it is compressed, unpack it first"});

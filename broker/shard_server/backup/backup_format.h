@@ -8,7 +8,7 @@
 //   4 end     nothing
 //
 // The records come in this order, and the shards in theirs. The first line has a 2 if the content
-// needs feature level 3. The code is pure.
+// needs feature level 3, and a 3 if a cluster at level 4 has written it. The code is pure.
 #pragma once
 
 #include <array>
@@ -25,6 +25,7 @@ namespace godwit::shard_server {
 
 inline constexpr std::string_view kBackupFirstLine = "godwit backup 1\n";
 inline constexpr std::string_view kSecondFormatFirstLine = "godwit backup 2\n";
+inline constexpr std::string_view kThirdFormatFirstLine = "godwit backup 3\n";
 // This bounds a file and a chunk. It is more than the largest message of a single node.
 inline constexpr std::size_t kBackupBodyBytesMax = std::size_t{256} << 20U;
 

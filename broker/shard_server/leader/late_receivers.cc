@@ -8,7 +8,7 @@
 
 namespace godwit::shard_server {
 
-void LateReceivers::add_to(records::PublishBatch& batch, Instant now) const {
+void LateReceivers::add_to(records::PublishBatch& batch, NodeId self, Instant now) const {
   if (!records::has_itineraries(batch.messages) || planted(Mutant::kNoLateReceivers)) {
     return;
   }
@@ -17,7 +17,7 @@ void LateReceivers::add_to(records::PublishBatch& batch, Instant now) const {
   for (BigEndianReader reader(as_bytes(batch.messages)); reader.left() > 0;) {
     const std::size_t begin = reader.offset();
     records::MessageRecord message = records::take_record(reader).value();
-    if (const Bytes itinerary = extend(message, now); !itinerary.empty()) {
+    if (const Bytes itinerary = extend(message, self, now); !itinerary.empty()) {
       rare_branch<"a leader adds receivers to a retained message">();
       message.itinerary = itinerary;
       extended.append(batch.messages, copied, begin - copied)
@@ -28,13 +28,12 @@ void LateReceivers::add_to(records::PublishBatch& batch, Instant now) const {
   batch.messages.replace(0, copied, extended);
 }
 
-Bytes LateReceivers::extend(const records::MessageRecord& message, Instant now) const {
+Bytes LateReceivers::extend(const records::MessageRecord& message, NodeId self, Instant now) const {
   const auto shard_count = static_cast<std::uint16_t>(leased_until_.size());
   auto itinerary =
       message.itinerary.empty() ? std::nullopt : records::itinerary_of(message, shard_count);
-  // A message that has expired on its way has QoS 0.
-  if (!itinerary || !itinerary->destinations.is_versioned ||
-      message.qos == mqtt::Qos::kAtMostOnce) {
+  // A message that has expired on its way is for groups only.
+  if (!itinerary || !itinerary->destinations.is_versioned || message.is_for_groups_only) {
     return {};
   }
   std::vector<routing::Destination> found;
@@ -52,17 +51,22 @@ Bytes LateReceivers::extend(const records::MessageRecord& message, Instant now) 
   records::Destinations& to = itinerary->destinations;
   const std::size_t shards = to.shards.size();
   const std::size_t nodes = to.nodes.size();
+  using enum routing::Destination::Kind;
+  const bool is_at_qos0 = message.qos == mqtt::Qos::kAtMostOnce;
+  if (is_at_qos0) {
+    add(to.nodes, self);  // The table lacks those routes of this node that only QoS 0 takes.
+  }
   for (const routing::Destination& one : found) {
-    if (one.kind == routing::Destination::Kind::kShard) {
+    if (one.kind == kShard && !is_at_qos0) {
       add(to.shards, ShardId(static_cast<std::uint16_t>(one.number)));
-    } else if (one.kind == routing::Destination::Kind::kNode) {
+    } else if (one.kind == kNode || (one.kind == kNodeAtQos0 && is_at_qos0)) {
       add(to.nodes, NodeId(one.number));
     }
   }
   if (to.shards.size() == shards && to.nodes.size() == nodes) {
     return {};
   }
-  return records::itinerary_bytes(to, itinerary->origin, to.shards.size() > shards);
+  return records::itinerary_bytes(to, itinerary->origin, /*is_extended=*/true);
 }
 
 }  // namespace godwit::shard_server

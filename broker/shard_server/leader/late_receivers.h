@@ -24,11 +24,11 @@ class LateReceivers {
     leased_until_.at(lease.shard.value()) = lease.knows_routes_until;
   }
 
-  void add_to(records::PublishBatch& batch, Instant now) const;
+  void add_to(records::PublishBatch& batch, NodeId self, Instant now) const;
 
  private:
   // Returns the new itinerary, or nothing if the message has all its receivers.
-  [[nodiscard]] Bytes extend(const records::MessageRecord& message, Instant now) const;
+  [[nodiscard]] Bytes extend(const records::MessageRecord& message, NodeId self, Instant now) const;
 
   const routing::ProcessRoutes* table_ = nullptr;
   std::vector<Instant> leased_until_;  // By shard.

@@ -118,6 +118,10 @@ void Leadership::take(Request request, NodeId asker, bool is_asked_again, Answer
     return;
   }
   refused_publishers_.taken(request.command);
+  if (auto* await = std::get_if<records::AwaitArrival>(&request.command);
+      await != nullptr && await->with_all_nodes) {
+    await->outboxes.nodes = shard().lanes().nodes();
+  }
   PendingRequest pending{.node = asker,
                          .thread = request.from,
                          .registration = processes_.registration_of(asker),
@@ -216,7 +220,7 @@ void Leadership::complete(records::Entry& entry, Instant now) {
       acks->count_until_fenced = needs_.rules.counts_late_acks;
     } else if (auto* batch = std::get_if<records::PublishBatch>(&command);
                batch != nullptr && needs_.identity.is_clustered) {
-      needs_.rules.late_receivers.add_to(*batch, now);
+      needs_.rules.late_receivers.add_to(*batch, needs_.identity.node, now);
     }
   }
   if (needs_.rules.writes_verdicts) {
