@@ -61,7 +61,7 @@ add_room(front
           retained/way_waits.h
           shards/held_leases.h shards/message_bytes.h shards/pending_acks.h
           shards/pending_retained.h shards/shard_link.h shards/shard_port.h shards/shard_publisher.h
-          shards/when_done.h shards/stamps.h
+          shards/when_done.h shards/stamps.h shards/drain_calls.h
           state/client_events.h state/closings.h state/connect_packet.h state/connection.h state/connector_peer.h
           state/in_shard.h state/peer.h state/pending_connect.h state/session_table.h state/timers.h
           state/topic_aliases.h state/write_buffer.h

@@ -120,6 +120,7 @@ struct TakeControl {
   void operator()(const RouteConfirmed& mail) const {
     parts.subscribe_replies.route_confirmed(mail.barrier);
   }
+  void operator()(const DrainCalled& mail) const { parts.drain_calls.hear(mail); }
   void operator()(const StopRound& mail) const { parts.stop_rounds.hear(mail); }
   void operator()(const RetainedQuery& mail) const { parts.retained_home.answer(mail, now); }
   void operator()(const RetainedSlice& mail) const { parts.retained.take(mail); }

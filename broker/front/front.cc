@@ -259,13 +259,14 @@ void Front::tick(Turn& turn) {
     }
   });
   parts_->stages.tick(turn.now);
-  parts_->connect_flow.take_over_waiting(turn.now);
+  parts_->connect_flow.take_over_waiting(parts_->link, turn.now);
   parts_->session_opens.admit_waiting(turn.now);
   parts_->large_publishes.advance(turn.now);
   parts_->takeovers.advance();
   parts_->throttle.advance();
   parts_->route_wait.advance(turn.now);
   parts_->retained_quota.advance(turn.now);
+  parts_->way_waits.advance(turn.now);
   parts_->group_storage.tick(turn.now);
   parts_->begin_next_turn(turn.now);
   parts_->advance_fanouts(turn.now);
@@ -299,7 +300,7 @@ Instant Front::next_deadline() const {
                   parts_->route_wait.next_deadline(), parts_->retained_quota.next_deadline(),
                   parts_->admission.next_deadline(), parts_->large_publishes.next_deadline(),
                   parts_->event_publisher.next_deadline(), parts_->lease_guard.next_deadline(),
-                  parts_->throttle.next_deadline());
+                  parts_->throttle.next_deadline(), parts_->way_waits.next_deadline());
 }
 
 void Front::set_policy(const access::Policy& policy, Turn& turn) {
@@ -332,12 +333,12 @@ void Front::stop(std::span<const records::WillToMatch> waiting_wills, Turn& turn
   check_leases(turn);
   parts_->event_publisher.stop(turn.now);
   parts_->long_fanouts.stop();
-  parts_->way_waits.stop();
   while (parts_->long_fanouts.has_work()) {
     parts_->advance_fanouts(turn.now);
   }
   // Wills go out first, so that subscribers receive them before they are disconnected.
   parts_->wills.publish_at_stop(waiting_wills, turn.now);
+  parts_->way_waits.stop();
   parts_->stop_rounds.begin(server_reference);
   parts_->take_own_mail(turn.now);
 }

@@ -29,6 +29,7 @@
 #include "broker/front/packets/route_wait.h"
 #include "broker/front/packets/subscribe_flow.h"
 #include "broker/front/packets/subscribe_order.h"
+#include "broker/front/shards/drain_calls.h"
 
 namespace godwit::front {
 
@@ -128,6 +129,7 @@ struct Front::Parts {
   RouteWait route_wait;
   Admission admission;
   ShardLink link;
+  DrainCalls drain_calls{settings, link, mailroom};
   PendingRetained pending_retained;
   ShardPublisher shards;
   PendingAcks pending_acks;

@@ -366,8 +366,13 @@ struct TakeAnswer {
   }
   // Confirms the routes only after all retained messages routed without them are committed.
   void operator()(const records::RoutesTold& told) const {
-    parts.pending_retained.then(
-        [&parts = parts, told] { parts.link.mail().routes_heard.push_back(told); });
+    parts.pending_retained.then([&parts = parts, told] {
+      if (told.of == records::Destination(NodeId())) {
+        parts.drain_calls.take(told.index);
+      } else {
+        parts.link.mail().routes_heard.push_back(told);
+      }
+    });
   }
   void operator()(const records::LeaseState& lease) const {
     parts.leases.hear(lease, now);

@@ -24,7 +24,8 @@ TopicWays::Entry TopicWays::enter(std::uint64_t topic, Way way) {
   return is_first ? Entry::kFirst : Entry::kFollows;
 }
 
-bool TopicWays::widen(std::uint64_t topic, std::vector<routing::Destination>& destinations) {
+bool TopicWays::widen(std::uint64_t topic, ThreadIndex self,
+                      std::vector<routing::Destination>& destinations) {
   using enum routing::Destination::Kind;
   const std::lock_guard lock(mutex_);
   const auto found = topics_.find(topic);
@@ -33,7 +34,8 @@ bool TopicWays::widen(std::uint64_t topic, std::vector<routing::Destination>& de
   }
   std::vector<Receiver>& receivers = found->second.receivers;
   std::erase_if(receivers, [&](const Receiver& one) {
-    return one.routed <= drained_ || std::ranges::count(destinations, one.destination) > 0;
+    return one.routed <= drained_ || one.destination == routing::Destination::of(self) ||
+           std::ranges::count(destinations, one.destination) > 0;
   });
   const std::size_t former = receivers.size();
   for (const routing::Destination& one : destinations) {

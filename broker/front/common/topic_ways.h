@@ -32,7 +32,8 @@ class TopicWays {
   // Adds the fronts and shards to which earlier messages of the topic may still be on their way.
   // Returns whether it has added one. Their route has ended, but a new subscriber there could get
   // an earlier message, and would then read no retained one.
-  bool widen(std::uint64_t topic, std::vector<routing::Destination>& destinations);
+  bool widen(std::uint64_t topic, ThreadIndex self,
+             std::vector<routing::Destination>& destinations);
 
   // Call `drained` with the result of `mark` when a drain has ended that was begun after that.
   [[nodiscard]] std::uint64_t mark();

@@ -284,8 +284,18 @@ void ConnectFlow::hear_owner(const OpenAnswer& answer, Instant now) {
   needs_.wire.effect(HandOver{connection->id.index, answer.owner, std::move(connect)});
 }
 
-void ConnectFlow::take_over_waiting(Instant now) {
-  if (take_overs_.empty()) {
+void ConnectFlow::take_over_waiting(ShardLink& link, Instant now) {
+  if (!has_waiting()) {
+    return;
+  }
+  const auto has_held_input = [this](const OpenAnswer& answer) {
+    const SessionSlot* slot = own_session(answer.key);
+    return slot != nullptr && slot->connection->waits_for_drain;
+  };
+  if (std::exchange(pause_, Pause::kNone) == Pause::kNone &&
+      std::ranges::any_of(take_overs_, has_held_input)) {
+    pause_ = Pause::kLasts;
+    link.after_held_input([this] { pause_ = Pause::kOver; });
     return;
   }
   for (const OpenAnswer& answer : std::exchange(take_overs_, {})) {

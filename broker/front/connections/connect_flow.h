@@ -48,8 +48,8 @@ class ConnectFlow {
   // Takes over the sessions of this front that new connections have asked for. This runs at the end
   // of the turn, because the old socket may hold an unread DISCONNECT, which decides whether the
   // will is published.
-  void take_over_waiting(Instant now);
-  [[nodiscard]] bool has_waiting() const { return !take_overs_.empty(); }
+  void take_over_waiting(ShardLink& link, Instant now);
+  [[nodiscard]] bool has_waiting() const { return !take_overs_.empty() && pause_ != Pause::kLasts; }
 
  private:
   // Refuses a banned client.
@@ -70,6 +70,9 @@ class ConnectFlow {
 
   Needs needs_;
   std::vector<OpenAnswer> take_overs_;
+  // The takeovers wait once, and in order, while a former connection has input behind a drain.
+  enum class Pause : std::uint8_t { kNone, kLasts, kOver };
+  Pause pause_ = Pause::kNone;
 };
 
 }  // namespace godwit::front

@@ -163,10 +163,16 @@ struct StopRound {
   std::uint8_t round = 0;
 };
 
+// Tells the first front that the sender has answered this call of a drain (shards/drain_calls.h).
+struct DrainCalled {
+  ThreadIndex from;
+  std::uint64_t call = 0;
+};
+
 using ControlMail =
     std::variant<OpenRequest, OpenAnswer, ClientGone, RouteChange, RouteBarrier, RouteConfirmed,
                  RetainedQuery, RetainedSlice, PlaceQuery, PlaceAnswer, ShareUpdate, ShareReturned,
-                 ShareSettled, GroupNamed, GroupKnown, GroupBarrier, StopRound>;
+                 ShareSettled, GroupNamed, GroupKnown, GroupBarrier, StopRound, DrainCalled>;
 
 struct MailBatch {
   ThreadIndex from;

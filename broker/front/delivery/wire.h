@@ -65,6 +65,7 @@ class Wire {
   void resume_after_shards(Connection* connection) {
     if (connection != nullptr && connection->is<Open>()) {
       connection->waits_for_shards = false;
+      connection->waits_for_drain = false;
       effect(ResumeInput{connection->id.index});
     }
   }

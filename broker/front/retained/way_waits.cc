@@ -50,15 +50,15 @@ bool WayWaits::holds_retained(Connection& connection, const mqtt::Frame& frame) 
   if (may_route(write)) {
     return false;
   }
-  connection.waits_for_shards = true;
+  connection.waits_for_drain = true;
   wait(write, [this, id = connection.id] { wire_.resume_after_shards(connections_.find(id)); });
   return true;
 }
 
 void WayWaits::widen(TenantId tenant, mqtt::TopicName topic,
                      std::vector<routing::Destination>& to) {
-  if (!settings_.shards.is_clustered && ways().widen(key_of({tenant, topic}).first, to)) {
-    std::erase(to, routing::Destination::of(settings_.self));
+  if (!settings_.shards.is_clustered &&
+      ways().widen(key_of({tenant, topic}).first, settings_.self, to)) {
     drain();
   }
 }
@@ -85,7 +85,7 @@ void WayWaits::release() {
     std::ranges::for_each(entered.mapped(), [](const auto& route) { route(); });
   }
   if (!waiting_.empty()) {
-    drain();
+    due_ = Instant::min();  // A drain could end in this turn, before the released input is read.
   }
 }
 

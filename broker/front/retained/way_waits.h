@@ -38,12 +38,22 @@ class WayWaits {
   }
   // See TopicWays::widen.
   void widen(TenantId tenant, mqtt::TopicName topic, std::vector<routing::Destination>& to);
+  void advance(Instant now) {
+    if (undrained_ > 0 && due_ == kNever) {
+      due_ = now + kUndrainedAgeMax;
+    } else if (now >= due_) {
+      due_ = kNever;
+      drain();
+    }
+  }
+  [[nodiscard]] Instant next_deadline() const { return due_; }
   // Ends all waits for good, because a drain needs fronts that may have stopped.
   void stop();
 
  private:
-  // After so many new topics, a drain lets the table forget them.
+  // After so many new topics, or so long after the first, a drain lets the table forget them.
   static constexpr std::size_t kUndrainedMax = 1'024;
+  static constexpr Duration kUndrainedAgeMax = std::chrono::seconds(1);
   using Key = std::pair<std::uint64_t, std::optional<ShardId>>;
 
   [[nodiscard]] bool holds_retained(Connection& connection, const mqtt::Frame& frame);
@@ -59,6 +69,7 @@ class WayWaits {
   Wire& wire_;
   std::map<Key, std::vector<std::function<void()>>> waiting_;
   std::size_t undrained_ = 0;
+  Instant due_ = kNever;
   bool is_draining_ = false;
   bool has_stopped_ = false;
 };

@@ -111,6 +111,10 @@ class ShardLink {
     after_drains_.push_back(std::move(next));
     await_drain({ShardWaiter::Kind::kAfterDrain});
   }
+  // A packet that waits for a drain has had its turn by then, unless its topic has busy writers.
+  void after_held_input(std::function<void()> next) {
+    after_drain([this, next = std::move(next)] { after_drain(next); });
+  }
   // Drains end in order.
   void drained() {
     const std::function<void()> next = std::move(after_drains_.front());

@@ -121,7 +121,13 @@ struct Connection {
   bool waits_for_rate : 1 = false;  // Input is paused until a publish is due (delivery/throttle.h).
   bool is_metered : 1 = false;      // Each publish has to pass the throttle.
   bool has_drained : 1 = false;     // The next UNSUBSCRIBE has waited (packets/group_leaves.h).
-  bool queue_refuses : 1 = false;   // The session was opened with QueueLimits::refuses.
+  // Input is paused for a drain. The client cannot know that, so what it has sent is still read
+  // after
+  // a reset or before a takeover.
+  bool waits_for_drain : 1 = false;
+  bool is_stopped : 1 =
+      false;  // Its will is published, because the front stops. Nothing more is read.
+  bool queue_refuses : 1 = false;  // The session was opened with QueueLimits::refuses.
   // Nothing more is sent: the client has sent DISCONNECT (MQTT-3.14.4-1), or another connection
   // owns the session (P-9).
   bool silenced = false;
@@ -163,8 +169,8 @@ struct Connection {
   }
   // Returns true if the broker has paused the input. The keep alive does not expire meanwhile.
   [[nodiscard]] bool is_held_back() const {
-    return waits_for_retained || waits_for_rate || fanning_out || waits_for_shards ||
-           is_suspended || waits_for_disk();
+    return waits_for_retained || waits_for_drain || is_stopped || waits_for_rate || fanning_out ||
+           waits_for_shards || is_suspended || waits_for_disk();
   }
   // Returns the session, or null if the connection is not open.
   [[nodiscard]] SessionSlot* slot() const {

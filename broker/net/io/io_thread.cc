@@ -13,7 +13,8 @@ using front::ConnectionIndex;
 namespace {
 
 bool is_slowed_after_close(const front::Connection& connection, bool hung_up) {
-  return hung_up && connection.is_metered && connection.is_held_back();
+  return hung_up && (connection.is_metered || connection.waits_for_drain) &&
+         connection.is_held_back();
 }
 
 }  // namespace

@@ -39,7 +39,10 @@ void Closer::failed(ConnectionIndex index) {
 void Closer::write_failed(ConnectionIndex index) {
   Socket& socket = needs_.sockets.at(index);
   std::byte next{};
-  const bool has_slowed_input = needs_.front.at(index).is_metered && !socket.rest.empty();
+  const front::Connection& connection = needs_.front.at(index);
+  const bool has_slowed_input =
+      (connection.is_metered || connection.waits_for_drain || !connection.is_held_back()) &&
+      !socket.rest.empty();
   if (socket.state != SocketState::kOpen ||
       (!has_slowed_input &&
        recv(socket.handle.descriptor(), &next, 1, MSG_PEEK | MSG_DONTWAIT) <= 0)) {

@@ -40,7 +40,12 @@ void Takeovers::advance() {
     return;
   }
   for (const Heard& heard : std::exchange(due_, {})) {
-    carry_out(heard);
+    const SessionSlot* slot = former(heard.fence);
+    if (slot != nullptr && slot->connection->waits_for_drain) {
+      needs_.link.after_held_input([this, heard] { carry_out(heard); });
+    } else {
+      carry_out(heard);
+    }
   }
   for (std::vector<Heard>* fences : {&suspended_, &heard_}) {
     for (const Heard& heard : std::exchange(*fences, {})) {

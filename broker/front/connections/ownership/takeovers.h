@@ -22,6 +22,7 @@ class Takeovers {
     Lifecycle& lifecycle;
     SessionOpens& session_opens;
     SessionEnd& session_end;
+    ShardLink& link;
   };
   explicit Takeovers(const Needs& needs) : needs_(needs) {}
 
