@@ -205,7 +205,9 @@ void IoThread::take(Stop& stop, front::Turn& turn) {
     return;
   }
   phase_ = Phase::kDraining;
-  drained_by_ = add_saturating(turn.now, settings_.drain_deadline);
+  // Several fronts need a moment to pass their wills on, before they send their clients away.
+  const Duration least = std::chrono::milliseconds(mailboxes_.size() > 1 ? 100 : 0);
+  drained_by_ = add_saturating(turn.now, std::max<Duration>(settings_.drain_deadline, least));
   gateways_.stop(turn.now);
   if (datagrams_ != nullptr) {
     datagrams_->stop();

@@ -15,6 +15,26 @@
 
 namespace godwit::shard_server {
 
+namespace {
+
+std::string_view first_line_for(shard::Shard& shard) {
+  if (shard.needs_level_4()) {
+    return kThirdFormatFirstLine;
+  }
+  bool needs_level_3 = !shard.payloads().empty() || shard.lanes().has_slices_left() ||
+                       shard.outboxes().has_ordered() || !shard.lanes().enrolled().empty() ||
+                       shard.wills().letter_bytes() > 0 || shard.wills().has_grants() ||
+                       !shard.sessions().grants().empty();
+  shard.sessions().for_each([&](const shard::DurableSession& session) {
+    needs_level_3 = needs_level_3 || session.row.is_counted ||
+                    std::ranges::any_of(session.row.formers,
+                                        [](const auto& one) { return !one.grant.empty(); });
+  });
+  return needs_level_3 ? kSecondFormatFirstLine : kBackupFirstLine;
+}
+
+}  // namespace
+
 Result<void> BackupSource::read_shard(const storage::Reader& rows, raft::LogIndex last) {
   const ShardId id(static_cast<std::uint16_t>(shards_.size()));
   const auto refuse = [&](std::string_view why) {
@@ -37,15 +57,7 @@ Result<void> BackupSource::read_shard(const storage::Reader& rows, raft::LogInde
   for (const records::PayloadRef& ref : shard.payloads().all()) {
     payloads_.try_emplace(ref, &rows);
   }
-  needs_second_format_ = needs_second_format_ || !payloads_.empty() ||
-                         shard.lanes().has_slices_left() || shard.outboxes().has_ordered() ||
-                         !shard.lanes().enrolled().empty() || shard.wills().letter_bytes() > 0 ||
-                         shard.wills().has_grants() || !shard.sessions().grants().empty();
-  shard.sessions().for_each([&](const shard::DurableSession& session) {
-    needs_second_format_ = needs_second_format_ || session.row.is_counted ||
-                           std::ranges::any_of(session.row.formers,
-                                               [](const auto& one) { return !one.grant.empty(); });
-  });
+  first_line_ = std::max(first_line_, first_line_for(shard));
   std::vector<LaneEnds> lanes = replay.lanes();
   shards_.push_back({replay.finish(), std::move(lanes)});
   return {};

@@ -46,8 +46,7 @@ class BackupSource {
 
   // Returns the first bytes of the backup. It has the oldest format that can hold the shards.
   [[nodiscard]] Bytes begin(const AccessFiles& files) const {
-    return begin_backup(header_, files,
-                        needs_second_format_ ? kSecondFormatFirstLine : kBackupFirstLine);
+    return begin_backup(header_, files, first_line_);
   }
   // Returns the next record, or nothing after the last one.
   [[nodiscard]] Result<std::optional<Bytes>> next();
@@ -71,7 +70,7 @@ class BackupSource {
   std::optional<replica::SnapshotSource> chunks_;
   std::map<records::PayloadRef, const storage::Reader*> payloads_;  // These are not written yet.
   std::uint32_t next_piece_ = 0;
-  bool needs_second_format_ = false;
+  std::string_view first_line_ = kBackupFirstLine;
   bool has_ended_ = false;
 };
 

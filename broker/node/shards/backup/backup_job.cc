@@ -161,8 +161,11 @@ Result<void> BackupJob::make(const Order& order) {
     return fail(files.error());
   }
   if (is_spread()) {
-    return gather(order,
-                  shard_server::begin_backup(header, *files, shard_server::kSecondFormatFirstLine));
+    const std::string_view first_line =
+        needs_.shards.cluster().snapshot()->state->has(membership::Feature::kRetainedVersions)
+            ? shard_server::kThirdFormatFirstLine
+            : shard_server::kSecondFormatFirstLine;
+    return gather(order, shard_server::begin_backup(header, *files, first_line));
   }
   const auto before = wait_for_entries(order, order.began);
   if (!before) {
