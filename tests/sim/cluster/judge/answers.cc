@@ -83,8 +83,9 @@ bool has_cause_to_close(const History& history, const Connection& connection, Ou
          ((is_unavailable || may_be(kKeepAliveTimeout)) && has_fault) ||
          (is_unavailable &&
           (history.plan.line.has("narrow") || has_publish_to_refuse(history, connection))) ||
-         outcome.excuses(Excuse::kSlowRetained,
-                         may_be(kServerBusy) && has_slow_retained(history, connection)) ||
+         outcome.excuses(Excuse::kBelowLevel4, history.is_below_level_4(connection.opened) &&
+                                                   may_be(kServerBusy) &&
+                                                   has_slow_retained(history, connection)) ||
          outcome.excuses(Excuse::kStaleConnect, (is_unavailable || may_be(kSessionTakenOver)) &&
                                                     may_be_overtaken(history, connection));
 }

@@ -131,9 +131,9 @@ class Arrivals {
     }
     const Message* newest = newest_[stream_of(arrival)];
     if (is_new && message.retain && arrival.qos > 0 && newest != nullptr && newest->retain &&
-        newest->sent() > message.attempts.back().sent) {
-      find(may_be_late(history_, message) ? "old-write-wins" : "swapped", arrival,
-           fmt::format("again after #{}", newest->number));
+        newest->sent() > message.attempts.back().sent &&
+        !outcome_.excuses(Excuse::kBelowLevel4, may_be_late(history_, message))) {
+      find("swapped", arrival, fmt::format("again after #{}", newest->number));
     }
   }
 
@@ -147,7 +147,8 @@ class Arrivals {
     if (newest == nullptr || place_in_stream(message) > place_in_stream(*newest)) {
       newest = &message;
     } else if (!may_swap(arrival, *newest)) {
-      find(kind_of_swap(arrival), arrival, fmt::format("after #{}", newest->number));
+      find(arrival.qos > 0 ? "swapped" : "swapped-at-qos-0", arrival,
+           fmt::format("after #{}", newest->number));
     }
   }
 
@@ -172,17 +173,9 @@ class Arrivals {
                             message.retain != later.retain &&
                                 (arrival.qos == 0 || message.completed == kNever)) ||
            outcome_.excuses(Excuse::kLateRetainedAtQos0,
-                            message.retain && arrival.qos == 0 && has_fault);
-  }
-
-  [[nodiscard]] const char* kind_of_swap(const Arrival& arrival) const {
-    if (arrival.qos > 0) {
-      return may_be_late(history_, *arrival.message) ? "old-write-wins" : "swapped";
-    }
-    const bool has_two_relays =
-        history_.plan.places() > 3 &&
-        history_.feels(Trouble::kDelay, {arrival.message->sent(), arrival.at});
-    return has_two_relays ? "swapped-by-relays" : "swapped-at-qos-0";
+                            message.retain && arrival.qos == 0 && has_fault) ||
+           outcome_.excuses(Excuse::kBelowLevel4,
+                            arrival.qos > 0 && may_be_late(history_, message));
   }
 
   using Stream = std::tuple<const Line*, std::string_view, int, bool>;
@@ -211,7 +204,7 @@ bool may_be_late(const History& history, const Message& message) {
   return !message.is_will && std::ranges::any_of(message.attempts, [&](const Attempt& one) {
     const Connection& its = *one.connection;
     // The next connection has then waited for the lease of this one.
-    return its.ended < message.completed &&
+    return history.is_below_level_4(one.sent) && its.ended < message.completed &&
            history.has(Trouble::kNoLeader, {one.sent, its.fenced()}, bit(its.place)) &&
            history.has(Trouble::kDelay, {one.sent, its.fenced()}, bit(its.place));
   });

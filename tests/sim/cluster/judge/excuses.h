@@ -26,7 +26,6 @@ enum class Excuse : std::uint8_t {
   kMixedRetain,
   kLateRetainedAtQos0,
   kNoCommonOrder,
-  kRoutesLapse,
   kPreviousComesBack,
   kConnectOvertakes,
   kStaleConnect,
@@ -34,9 +33,9 @@ enum class Excuse : std::uint8_t {
   kRoutesFollow,
   kFirstMember,
   kWillAtStop,
-  kSlowRetained,
   kGoodbyeLost,
   kOnlyConnected,
+  kBelowLevel4,
   kNoMajority,
 };
 
@@ -65,12 +64,9 @@ inline constexpr auto kExcuses = std::to_array<Quotation>({
      "may reach *some* subscribers although its publisher never saw the acknowledgement"},
     {Excuse::kMixedRetain, "clustering.md", "A client mixes RETAIN and plain messages on a topic"},
     {Excuse::kLateRetainedAtQos0, "clustering.md",
-     "A retained message at QoS 0 reaches it twice, or one "
-     "that it had published before replaces a newer one."},
+     "A retained message that is delivered at QoS 0 reaches it twice, or late."},
     {Excuse::kNoCommonOrder, "clustering.md",
      "arrive before it is stored, and concurrent publishers have no common order"},
-    {Excuse::kRoutesLapse, "internals/routes.md",
-     "Only in that case can a subscriber miss a retained message"},
     {Excuse::kPreviousComesBack, "durability.md",
      "previous retained message of the topic may come back"},
     {Excuse::kConnectOvertakes, "operations/threads.md",
@@ -85,11 +81,11 @@ inline constexpr auto kExcuses = std::to_array<Quotation>({
      "Until its SUBACK, a new member may get messages at QoS 0."},
     {Excuse::kWillAtStop, "clustering.md",
      "one that reconnects at once may get them a second time"},
-    {Excuse::kSlowRetained, "internals/routes.md",
-     "So the publisher is disconnected unanswered, and resends."},
     {Excuse::kGoodbyeLost, "durability.md",
      "If the node loses its lease or stops before that, the will is published"},
     {Excuse::kOnlyConnected, "durability.md", "messages go to connected clients only"},
+    {Excuse::kBelowLevel4, "operations/upgrade.md",
+     "Below level 4, a cluster has these weaknesses"},
     {Excuse::kNoMajority, "clustering.md", "In any other cluster, durable publishing stops."},
 });
 

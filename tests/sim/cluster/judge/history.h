@@ -174,6 +174,9 @@ struct History {
     return has(kinds, {period.from > rested ? std::max(from, rested) : from, period.until}, places,
                shards);
   }
+  [[nodiscard]] bool is_below_level_4(Instant time) const {
+    return plan.room > 1 && time < level_4_since;
+  }
   // Returns whether the message had an early PUBACK from a process that may have ended with it.
   [[nodiscard]] bool may_end_with_process(const Message& message, Period period) const;
   [[nodiscard]] std::size_t shard_of(std::string_view name) const;
@@ -185,6 +188,7 @@ struct History {
   Instant last_stamp = kBegin;
   bool was_alone = false;
   Instant ordered_since = kNever;  // From then on the nodes are a cluster at level 3 or higher.
+  Instant level_4_since = kNever;  // Likewise.
   Instant rested = kNever;         // No earlier fault excuses anything afterwards.
   Instant limits_lifted = kNever;
   Instant healed = kNever;  // Nothing is published afterwards.

@@ -33,7 +33,7 @@ inline constexpr std::string_view kLetterTopics = "$dead/";
 // Returns whether a node has refused a publish while it may have had an earlier attempt of this
 // one.
 [[nodiscard]] bool may_have_missed_refusal(const History& history, const Message& message);
-// Returns whether a delay may have kept an attempt on its way beyond its client's next CONNACK.
+// Returns whether, below level 4, an attempt may have been on its way at its client's next CONNACK.
 [[nodiscard]] bool may_be_late(const History& history, const Message& message);
 
 }  // namespace godwit::cluster_sim

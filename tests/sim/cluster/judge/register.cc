@@ -7,7 +7,7 @@
 namespace godwit::cluster_sim {
 
 Register::Register(const History& history, const std::string& topic)
-    : writes_{{.period = {Instant(), Instant()}, .may_remove = true}} {
+    : history_(history), writes_{{.period = {Instant(), Instant()}, .may_remove = true}} {
   for (const Message& message : history.messages) {
     if (message.retain && message.topic == topic) {
       add(history, message);
@@ -38,11 +38,56 @@ void Register::add(const History& history, const Message& message) {
       const bool is_answered = one.connection == last && message.completed != kNever;
       writes_.push_back({&message,
                          one.connection,
-                         {one.sent, is_answered ? message.completed : one.connection->fenced()},
+                         {one.sent, is_answered ? message.completed : end_of(message, one)},
                          is_answered,
                          message.removes});
     }
   }
+}
+
+// P-27: after a fault, the cutoff may reach the shard only with the client's next write.
+Instant Register::end_of(const Message& message, const Attempt& attempt) const {
+  const Instant fenced = attempt.connection->fenced();
+  if (history_.plan.room == 1 || !history_.feels(Trouble::kFault, {attempt.sent, fenced})) {
+    return fenced;
+  }
+  Instant end = kNever;
+  for (const Message& one : history_.messages) {
+    if (one.topic == message.topic && one.retain && one.qos > 0 &&
+        &one.client() == &message.client() && (&one == &message || one.sent() > fenced)) {
+      end = std::min(end, one.completed);
+    }
+  }
+  return end;
+}
+
+bool Register::follows(const Write& later, const Write& write) const {
+  if (write.connection == nullptr || later.connection == nullptr ||
+      write.period.from >= later.period.from) {
+    return false;
+  }
+  const bool is_ordered = !history_.is_below_level_4(write.period.from);
+  if (later.connection == write.connection) {
+    return later.message->qos == write.message->qos || is_ordered;
+  }
+  if (later.connection->client == write.connection->client) {
+    return write.message->qos == 1 || (write.message->qos == 0 && is_ordered);
+  }
+  return write.message->qos == 0 && is_ordered && reacts_to(later, write);
+}
+
+// P-28: the writer had got that value at QoS 0, or a later one of the same connection.
+bool Register::reacts_to(const Write& later, const Write& write) const {
+  const auto shows_it = [&](const Arrival& one) {
+    return one.connection == later.connection && one.at < later.period.from &&
+           one.topic == write.message->topic && one.message != nullptr && one.message->retain &&
+           one.message->qos == 0 && one.message->attempts.back().connection == write.connection &&
+           one.message->sent() >= write.period.from;
+  };
+  return std::ranges::any_of(history_.sessions, [&](const Session& session) {
+    return session.client == later.connection->client &&
+           std::ranges::any_of(session.arrivals, shows_it);
+  });
 }
 
 bool Register::may_explain(const Write& write, const Message* value, Period read) {
@@ -67,12 +112,9 @@ const Message* Register::replacement_of(const Message* value, Period read) const
       continue;
     }
     const auto next = std::ranges::find_if(writes_, [&](const Write& other) {
-      const bool follows_in_stream =
-          write.connection != nullptr && other.connection == write.connection &&
-          other.message->qos == write.message->qos && write.period.from < other.period.from;
       return other.has_happened && other.period.until < read.from &&
              !may_explain(other, value, read) &&
-             (write.period.until < other.held_at || follows_in_stream);
+             (write.period.until < other.held_at || follows(other, write));
     });
     if (next == writes_.end()) {
       return nullptr;

@@ -30,6 +30,13 @@ class Register {
   void add(const History& history, const Message& message);
   [[nodiscard]] static bool may_explain(const Write& write, const Message* value, Period read);
 
+  // Returns the time by which an attempt without an answer has taken effect, if it ever does.
+  [[nodiscard]] Instant end_of(const Message& message, const Attempt& attempt) const;
+  // Returns whether `later` takes effect after `write`, although their periods may overlap.
+  [[nodiscard]] bool follows(const Write& later, const Write& write) const;
+  [[nodiscard]] bool reacts_to(const Write& later, const Write& write) const;
+
+  const History& history_;
   std::vector<Write> writes_;
 };
 

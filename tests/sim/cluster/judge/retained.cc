@@ -58,6 +58,7 @@ class RetainedTopic {
         messages_, [](const Message* one) { return one->retain && one->qos > 0; });
     for (const Session& session : history_.sessions) {
       judge_sequence(session);
+      judge_one_way(session);
       if (is_a_state && last != nullptr) {
         judge_end(session);
       }
@@ -135,14 +136,14 @@ class RetainedTopic {
   void judge_read(const Read& read) {
     ++outcome_.counts["judged reads of retained messages"];
     const Message* replacement = register_.replacement_of(read.value, read.period);
-    if (replacement == nullptr) {
+    if (replacement == nullptr ||
+        outcome_.excuses(
+            Excuse::kBelowLevel4,
+            is_late(read.value) || (replacement->completed == kNever && is_late(replacement)))) {
       return;
     }
-    outcome_.find(is_late(read.value) || (replacement->completed == kNever && is_late(replacement))
-                      ? "old-write-wins"
-                      : "stale-read",
-                  fmt::format("{} read {} on {}, after #{} was kept", read.by,
-                              value_text(read.value), topic_, replacement->number));
+    outcome_.find("stale-read", fmt::format("{} read {} on {}, after #{} was kept", read.by,
+                                            value_text(read.value), topic_, replacement->number));
   }
 
   // P-10: no read brings an older value than has come. P-24: live values have one order.
@@ -165,13 +166,33 @@ class RetainedTopic {
     }
   }
 
+  // P-10: with one subscription, a session's queue gets a value either live or by the read.
+  void judge_one_way(const Session& session) {
+    const auto is_for_topic = [&](const Change& one) { return matches(one.filter, topic_); };
+    const Change* lasting = lasting_subscription(session);
+    // A node has one kind of read for some time after a rise.
+    if (history_.was_alone || history_.plan.line.has("level") || lasting == nullptr ||
+        history_.is_below_level_4(lasting->period.from) ||
+        std::ranges::count_if(session.changes, is_for_topic) > 1) {
+      return;
+    }
+    std::map<const Message*, bool> was_read;
+    for (const Arrival& one : session.arrivals) {
+      if (one.topic == topic_ && one.message != nullptr && one.qos > 0 &&
+          !one.message->is_resent() &&
+          was_read.emplace(one.message, one.is_retained).first->second != one.is_retained) {
+        outcome_.find("read-and-live",
+                      fmt::format("{} got #{} both ways", session.name(), one.message->number));
+      }
+    }
+  }
+
   void note_order(const Message& first, const Message& second) {
     if (orders_.emplace(first.number, second.number).second &&
         orders_.contains({second.number, first.number}) &&
         !is_unordered(std::min(first.sent(), second.sent()))) {
-      outcome_.find(
-          has_two_ways_alone() ? "one-node-has-two-orders" : "two-orders",
-          fmt::format("sessions got #{} and #{} in both orders", first.number, second.number));
+      outcome_.find("two-orders", fmt::format("sessions got #{} and #{} in both orders",
+                                              first.number, second.number));
     }
   }
 
@@ -205,38 +226,12 @@ class RetainedTopic {
         (kept_ == nullptr && value->sent() < lasting->period.until)) {
       return;
     }
-    if (!may_end_elsewhere(*lasting, value)) {
-      outcome_.find(kind_of_wrong_end(*lasting, last == session.arrivals.rend() ? nullptr : &*last),
+    const bool ends_live = last != session.arrivals.rend() && !last->is_retained;
+    if (!may_end_elsewhere(*lasting, value, ends_live)) {
+      outcome_.find("ends-on-another-value",
                     fmt::format("{} ends on {} of {}, and {} is kept", session.name(),
                                 value_text(value), topic_, value_text(kept_)));
     }
-  }
-
-  [[nodiscard]] const char* kind_of_wrong_end(const Change& subscription,
-                                              const Arrival* last) const {
-    if (has_two_ways_alone() && (has_rivals() || races_alone(subscription))) {
-      return "one-node-has-two-orders";
-    }
-    const bool is_kept_one_racing = std::ranges::any_of(messages_, [&](const Message* one) {
-      return (kept_ == nullptr ? one->removes : one == kept_) &&
-             subscription.period.meets({one->sent(), one->completed});
-    });
-    if (is_kept_one_racing && last != nullptr && !last->is_retained && history_.plan.room > 1) {
-      return "live-hides-newer";
-    }
-    return is_late(kept_) ? "old-write-wins" : "ends-on-another-value";
-  }
-
-  [[nodiscard]] bool has_two_ways_alone() const {
-    return history_.was_alone && (history_.plan.line.number("threads") > 1 ||
-                                  std::ranges::count(messages_, 2, &Message::qos) > 0);
-  }
-
-  // On a node alone, a read does not wait for a message at QoS 2 that is between two shards.
-  [[nodiscard]] bool races_alone(const Change& subscription) const {
-    return std::ranges::any_of(messages_, [&](const Message* one) {
-      return one->qos == 2 && subscription.period.meets({one->sent(), one->completed});
-    });
   }
 
   [[nodiscard]] bool has_rivals() const {
@@ -245,7 +240,7 @@ class RetainedTopic {
     });
   }
 
-  bool may_end_elsewhere(const Change& subscription, const Message* value) {
+  bool may_end_elsewhere(const Change& subscription, const Message* value, bool ends_live) {
     return std::ranges::any_of(messages_, [&](const Message* one) {
       if (one != value && one != kept_ &&
           !(one->removes && (value == nullptr || kept_ == nullptr))) {
@@ -254,12 +249,14 @@ class RetainedTopic {
       const Period period{one->sent(), one->completed};
       const bool races = one != value && period.meets(subscription.period);
       const bool is_unfinished = one->completed == kNever && !one->is_will;
+      const bool may_lapse = (one->qos == 2 || one->completed == kNever) &&
+                             history_.feels(Trouble::kFault, subscription.period);
       return (has_rivals() && is_unordered(one->sent())) ||
              outcome_.excuses(Excuse::kUnacknowledged,
                               is_unfinished && one->sent() < history_.ordered_since) ||
-             outcome_.excuses(Excuse::kRoutesLapse,
-                              races && (one->qos == 2 || one->completed == kNever) &&
-                                  history_.feels(Trouble::kFault, subscription.period));
+             outcome_.excuses(Excuse::kBelowLevel4,
+                              is_late(kept_) || (history_.is_below_level_4(one->sent()) && races &&
+                                                 (ends_live || may_lapse)));
     });
   }
 

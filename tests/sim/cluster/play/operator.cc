@@ -120,7 +120,7 @@ bool Operator::convert(const Line& /*line*/, Machine& /*machine*/) {
   disk.members = to_cluster ? std::vector{NodeId(1), NodeId(2), NodeId(3)} : std::vector{NodeId(1)};
   members_ = MemberInvariants(history_.plan);
   members_.allow_fewer_than_three();
-  history_.ordered_since = kNever;
+  history_.ordered_since = history_.level_4_since = kNever;
   for (std::size_t seed = 0; seed < membership::kSeeds && to_cluster; ++seed) {
     if (seed != last->place) {
       brokers_.take_disk(brokers_.at(seed));

@@ -29,12 +29,16 @@ void Stage::tick() {
       !problem.empty()) {
     throw Violation("broken-invariant", problem);
   }
-  if (history.ordered_since == kNever && std::ranges::all_of(brokers, [](const Machine& one) {
-        return !one.is_wanted || (one.is_ready() && one.disk.is_clustered() &&
-                                  one.shards().identity().has(membership::Feature::kLargePayloads));
-      })) {
-    history.ordered_since = history.now + 3 * history.plan.tick;
-  }
+  const auto note = [&](Instant& since, membership::Feature feature) {
+    if (since == kNever && std::ranges::all_of(brokers, [&](const Machine& one) {
+          return !one.is_wanted || (one.is_ready() && one.disk.is_clustered() &&
+                                    one.shards().identity().has(feature));
+        })) {
+      since = history.now + 3 * history.plan.tick;
+    }
+  };
+  note(history.ordered_since, membership::Feature::kLargePayloads);
+  note(history.level_4_since, membership::Feature::kCutoffs);
   if (trace.readable()) {
     say_leaders();
   }

@@ -192,9 +192,24 @@ class Traffic {
     race(kNames.at(draft_.below(kNames.size())), at);
   }
 
+  // Another client sees values at QoS 0, and replaces or removes them before they are stored.
+  void react(const std::string& name, const std::string& topic, std::size_t at) {
+    const std::string other = kNames.at(draft_.below(kNames.size()));
+    draft_.add(at / 2, "subscribe", {other, topic});
+    draft_.add(at, "publish", {name, topic}).with("retain").with("count", 3);
+    draft_.add(at + draft_.below(120), "publish", {other, topic})
+        .with("retain")
+        .with("qos", draft_.below(3))
+        .with("empty", draft_.below(2));
+  }
+
   // A SUBSCRIBE meets the only writes of a topic, so no later value hides a missed one.
   void race(const std::string& name, std::size_t at) {
     const std::string topic = "kept/race" + std::to_string(draft_.lines.size());
+    if (draft_.one_in(5)) {
+      react(name, topic, at);
+      return;
+    }
     const std::size_t written = at - std::min(at, draft_.below(draft_.one_in(3) ? 1'000 : 40));
     draft_.add(written, "publish", {name, topic})
         .with("retain")
