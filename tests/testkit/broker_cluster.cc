@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <utility>
 #include <vector>
 
 #include "tests/testkit/server_cluster.h"
@@ -117,7 +118,11 @@ void BrokerCluster::pass(Duration time) {
     for (std::size_t place = 0; place < kPlaces; ++place) {
       if (nodes_.at(place) != nullptr && place != stalled_) {
         node(place).settle();
-        network_.take_from(place, node(place).shards().kit().take_to_peers(), now_);
+        shard_server::ToPeers sent = node(place).shards().kit().take_to_peers();
+        for (const auto& one : sent.peer_batches) {
+          read_queries_ += one.peer_batch.read_queries.size();
+        }
+        network_.take_from(place, std::move(sent), now_);
       }
     }
     now_ += kRound;

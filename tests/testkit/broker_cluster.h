@@ -76,6 +76,8 @@ class BrokerCluster {
   void delay_frames_to(std::size_t place, Duration delay) {
     network_.delay_frames_to(place, delay);
   }
+  // Returns how many ReadQueries the nodes have sent each other.
+  [[nodiscard]] std::size_t read_queries() const { return read_queries_; }
 
  private:
   static constexpr Duration kRound = std::chrono::milliseconds(5);
@@ -89,6 +91,7 @@ class BrokerCluster {
   std::array<std::unique_ptr<FrontWorld>, kPlaces> nodes_;  // Destroyed before the disks.
   shard_server::ServerNetwork network_;
   std::optional<std::size_t> stalled_;
+  std::size_t read_queries_ = 0;
 };
 
 }  // namespace godwit::testkit

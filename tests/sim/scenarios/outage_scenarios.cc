@@ -176,5 +176,37 @@ TEST_F(Outage, dead_witnesses_are_released_and_enrolled_again_when_they_return) 
   EXPECT_EQ(enrolled(), 5U);
 }
 
+TEST_F(Outage, a_retained_topic_is_read_while_another_shard_has_no_majority) {
+  pass(kReadsOnceAfterSeconds);
+  const std::string topic = name_in(1);
+  publish(client(third_, 1), topic, "kept", true);
+  kill_two();
+  pass(10);
+  for (const std::size_t place : {third_, kEdgePlace}) {
+    TestClient& reader = subscriber(place, 1, topic);
+    pass(1);
+    EXPECT_EQ(received(reader), Texts{"kept"}) << place;
+  }
+}
+
+// P-27: the client's own shard has ended nothing, and a batch with the old value may still arrive.
+TEST_F(Outage, a_shard_learns_of_a_publish_that_was_given_up_before_its_client_writes_again) {
+  const std::string topic = name_in(0);
+  const std::string name = name_in(1);
+  TestClient& before = cluster_.connect(third_, name, persistent_v5());
+  kill_two();
+  publish(before, topic, "old", true);
+  pass(10);
+  ASSERT_FALSE(before.open());
+  cluster_.start(one_);
+  pass(6);
+  TestClient& moved = cluster_.connect(kEdgePlace, name, persistent_v5());
+  publish(moved, topic, "new", true);
+  pass(1);
+  ASSERT_TRUE(is_accepted(moved));
+  const auto& cutoffs = server(one_).shards().replica(ShardId(0)).shard().lanes().cutoffs();
+  EXPECT_GT(cutoffs.find(server(third_).shards().identity().node, ShardId(0)).given_up, 0U);
+}
+
 }  // namespace
 }  // namespace godwit::testkit

@@ -14,6 +14,8 @@ namespace godwit::testkit {
 class Scenario : public testing::Test {
  protected:
   using Texts = std::vector<std::string>;
+  // So long after a node has learnt of feature level 4, its reads ask only their own shards.
+  static constexpr int kReadsOnceAfterSeconds = 30;
 
   explicit Scenario(const shard_server::ServerLimits& limits = {}, const WorldOptions& options = {})
       : cluster_(options, limits) {

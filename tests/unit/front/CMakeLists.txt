@@ -19,4 +19,6 @@ add_room_test(front LABELS pure
           shard_link_test.cc will_test.cc
           cluster_retained_order_test.cc
           ../routing/allocation_count.cc
+          retained_writes_test.cc
+          group_leaves_test.cc
   MAY_USE testkit)

@@ -11,7 +11,7 @@ TEST(ShardPublisher, holds_back_who_publishes_more_than_can_be_kept) {
   settings.shards.count = 1;
   ShardLink link(settings);
   PendingRetained pending;
-  ShardPublisher publisher(link, pending);
+  ShardPublisher publisher(settings, link, pending);
   Connection connection;
   mqtt::Publish publish;
   publish.retain = true;

@@ -157,5 +157,26 @@ TEST(Stop, closes_connections_that_change_threads_meanwhile) {
   }
 }
 
+TEST(Stop, in_memory_gives_the_wills_of_all_threads_to_the_subscribers_of_all) {
+  for (std::uint64_t seed = 1; seed <= 30; ++seed) {
+    SCOPED_TRACE("seed " + std::to_string(seed));
+    FrontWorld world({.is_in_memory = true, .thread_count = 3, .seed = seed});
+    std::vector<TestClient*> watchers;
+    for (std::size_t i = 0; i < 6; ++i) {
+      const std::string name = std::to_string(i);
+      world.connect("dying" + name, ConnectSpec{.will = WillSpec{.payload = name}}, i % 3);
+      watchers.push_back(&world.connect("watcher" + name, ConnectSpec{}, i % 3));
+      subscribe(*watchers.back(), i < 3 ? "will" : "$share/" + name + "/will");
+    }
+    world.stop();
+    for (TestClient* watcher : watchers) {
+      auto wills = testkit::texts_of(watcher->take_publishes());
+      std::sort(wills.begin(), wills.end());
+      EXPECT_EQ(wills, (std::vector<std::string>{"0", "1", "2", "3", "4", "5"}));
+      EXPECT_TRUE(watcher->closed);
+    }
+  }
+}
+
 }  // namespace
 }  // namespace godwit

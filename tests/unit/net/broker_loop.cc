@@ -5,6 +5,7 @@
 #include <string>
 
 #include "broker/access/rules/policy.h"
+#include "broker/front/common/retained_writes.h"
 #include "broker/gateway/http/door.h"
 #include "broker/mqtt/codec/decoder.h"
 #include "broker/mqtt/codec/encoder.h"
@@ -69,6 +70,7 @@ BrokerLoop::BrokerLoop(const LoopOptions& options)
   if (options.relay) {
     gateways.makers[gateway::GatewayId::kAmqp] = options.relay;
   }
+  const auto retained_writes = std::make_shared<front::RetainedWrites>();
   const auto memory_use = std::make_shared<front::MemoryUse>(options.threads);
   for (std::uint16_t i = 0; i < options.threads; ++i) {
     Thread& thread = threads_[i];
@@ -79,6 +81,7 @@ BrokerLoop::BrokerLoop(const LoopOptions& options)
     front_settings.limits = options.limits;
     front_settings.memory_budget_bytes = options.memory_budget_bytes;
     front_settings.memory_use = memory_use;
+    front_settings.retained_writes = retained_writes;
     front_settings.turn = options.turn;
     front_settings.shards = {
         .count = testkit::WorldShards::kCount, .node = NodeId(1), .routes = &shards_.routes()};

@@ -33,7 +33,13 @@ struct Words {
   std::string operator()(const LaneTaken& taken) const {
     return fmt::format("taken {}", taken.last.value());
   }
+  std::string operator()(const records::Cutoff& cutoff) const {
+    return fmt::format("cutoff for node {}", cutoff.node.value());
+  }
   std::string operator()(const LaneRefused& refused) const {
+    if (!refused.cutoffs.empty()) {
+      return fmt::format("lane misses cutoffs at {}", refused.expected.value());
+    }
     return refused.unknown ? "lane unknown"
                            : fmt::format("lane expects {}", refused.expected.value());
   }
@@ -160,7 +166,8 @@ void ShardKit::start() {
 
 std::vector<std::string> ShardKit::apply(std::vector<Command> commands) {
   time_ += std::chrono::milliseconds(1);
-  return apply_bytes(records::encode({time_, std::move(commands)}));
+  return apply_bytes(records::encode(
+      records::Entry{.time = time_, .commands = std::move(commands), .is_level_4 = is_level_4_}));
 }
 
 std::vector<std::string> ShardKit::apply_bytes(const Bytes& entry) {

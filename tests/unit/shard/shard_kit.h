@@ -41,6 +41,8 @@ class ShardKit {
   std::vector<std::string> apply(records::Command command) {
     return apply(std::vector<records::Command>{std::move(command)});
   }
+  // Sets the level of the entries that `apply` makes.
+  void set_level_4(bool is_level_4) { is_level_4_ = is_level_4; }
   // Applies an entry that is already encoded.
   std::vector<std::string> apply_bytes(const Bytes& entry);
   // Applies an entry that only advances the time.
@@ -79,6 +81,7 @@ class ShardKit {
   std::size_t cache_bytes_;
   ShardId id_;
   bool is_clustered_;
+  bool is_level_4_ = false;
   storage::MemoryStore store_;
   std::unique_ptr<storage::Overlay> overlay_;
   std::unique_ptr<Shard> shard_;

@@ -163,5 +163,65 @@ TEST_F(LaneTest, puts_fewer_messages_into_a_batch_the_more_sessions_get_them) {
   EXPECT_EQ(next_batch(100)->messages.size(), 1U);
 }
 
+// P-27. The tokens are also the numbers of the connections.
+class LaneCutoffs : public LaneTest {
+ protected:
+  Publish of_client(std::uint64_t token, std::uint64_t epoch, ShardId home = ShardId(1)) const {
+    return {.token = Token(token),
+            .record = records::shared_record(message_),
+            .author = {home, false, records::Epoch(epoch), records::ConnectionNumber(token)}};
+  }
+  std::vector<std::string> cut_off() {
+    Answers answers;
+    lane_.cut_off({records::Cutoff{NodeId(1), ShardId(1), records::Epoch(10)}}, answers);
+    std::vector<std::string> said;
+    for (const Answers::One& one : answers.all) {
+      if (const auto* cut = std::get_if<records::CutOff>(&one.answer)) {
+        said.push_back("close " + std::to_string(cut->connection.value()));
+      } else if (const auto* refused = std::get_if<Refused>(&one.answer)) {
+        said.push_back("refused " + std::to_string(refused->token.value()));
+      } else {
+        said.push_back("done " + std::to_string(std::get<Done>(one.answer).token.value()));
+      }
+    }
+    return said;
+  }
+
+  const records::MessageRecord message_{.topic = mqtt::TopicName::from_checked("t")};
+  const std::string whole_{records::shared_record(message_).view()};
+};
+
+TEST_F(LaneCutoffs, refuse_what_they_cover_and_resend_the_rest_with_their_sum) {
+  lane_.add(of_client(1, 9), now_);
+  lane_.add(of_client(2, 10), now_);
+  lane_.add(of_client(3, 9, ShardId(2)), now_);
+  lane_.add(of_client(4, 0), now_);  // It has no author.
+  EXPECT_EQ(next_batch(1000).value().cutoffs_sum, 0U);
+  EXPECT_THAT(cut_off(), ElementsAre("close 1", "refused 1"));
+  const records::PublishBatch again = next_batch(1000).value();
+  const std::string nothing(records::shared_record({.qos = mqtt::Qos::kAtMostOnce}));
+  EXPECT_EQ(again.first, LaneSequence(1));
+  EXPECT_EQ(again.cutoffs_sum, 10U);
+  EXPECT_EQ(again.messages, nothing + whole_ + whole_ + whole_);
+  EXPECT_TRUE(cut_off().empty());
+  EXPECT_FALSE(lane_.has_unsent());
+  EXPECT_THAT(taken(4), ElementsAre(0U, 2U, 3U, 4U));
+}
+
+TEST_F(LaneCutoffs, keep_a_publish_with_an_early_puback) {
+  Publish early = of_client(1, 9);
+  early.is_acknowledged = true;
+  lane_.add(std::move(early), now_);
+  EXPECT_THAT(cut_off(), ElementsAre("close 1", "done 1"));
+  EXPECT_EQ(next_batch(1000).value().messages, whole_);
+}
+
+TEST_F(LaneCutoffs, shut_out_later_publishes_of_the_same_connections) {
+  cut_off();
+  Answers answers;
+  EXPECT_TRUE(lane_.shuts_out(of_client(1, 9), answers));
+  EXPECT_FALSE(lane_.shuts_out(of_client(2, 10), answers));
+}
+
 }  // namespace
 }  // namespace godwit::shard_server

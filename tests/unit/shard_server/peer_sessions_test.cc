@@ -153,5 +153,30 @@ TEST_F(PeerSessionsTest, leases_go_ahead_of_what_waits_for_room) {
   EXPECT_TRUE(take(here_).empty());
 }
 
+TEST_F(PeerSessionsTest, a_relayed_message_is_dropped_behind_a_higher_number_of_its_process) {
+  const auto hears = [&](std::uint8_t life, const PeerSessions& writer, std::uint64_t number) {
+    return there_.hear(records::Relayed{
+        kHere, kThere, process(life), writer.peer_epoch_with(kThere), {}, {}, number});
+  };
+  here_.lost(kThere);
+  EXPECT_TRUE(hears(1, here_, 2));
+  EXPECT_TRUE(hears(1, here_, 0));  // An earlier version gives no numbers.
+  EXPECT_FALSE(hears(1, here_, 1));
+  EXPECT_FALSE(hears(1, here_, 2));
+  EXPECT_TRUE(hears(1, here_, 4));
+
+  PeerSessions next(process(3));
+  next.add(kThere);
+  ASSERT_TRUE(there_.hear(kHere, take(next).at(0).peer_batch, now_).in_order);
+  EXPECT_TRUE(hears(3, next, 1));
+}
+
+TEST_F(PeerSessionsTest, the_next_peer_batch_takes_a_new_cutoff_along) {
+  const records::Cutoff cutoff{NodeId(3), ShardId(0), records::Epoch(5)};
+  here_.cutoffs().raise(cutoff);
+  EXPECT_EQ(written(1).cutoffs, records::Cutoffs{cutoff});
+  EXPECT_TRUE(written(2).cutoffs.empty());
+}
+
 }  // namespace
 }  // namespace godwit::shard_server
