@@ -137,7 +137,7 @@ SUB_ROOMS = {
     "broker/config": "options sources checks print files",
     "broker/connector": "session kinds",
     "broker/front": "common state delivery shards retained fanout connections packets",
-    "broker/front/common": "rates",
+    "broker/front/common": "rates writes",
     "broker/front/connections": "admission ownership steering",
     "broker/front/fanout": "shared",
     "broker/gateway": "local",
@@ -155,8 +155,9 @@ SUB_ROOMS = {
     "broker/routing": "fingerprints retained tree",
     "broker/session": "tracing",
     "broker/shard": "store state delivery commands maintenance",
+    "broker/shard/state": "retained",
     "broker/shard_server": "common client replica leader peers payloads members backup server",
-    "broker/shard_server/server": "storage leading routes apply",
+    "broker/shard_server/server": "storage leading leases routes apply",
     "cluster/peer": "support wire flow ports security",
     "cluster/membership": "contacts voters spread",
     "cluster/raft": "types state roles",
@@ -232,6 +233,8 @@ PURE_EXCEPTIONS = {
     "base/threads/runner.cc": "owns threads",
     "broker/connector/port.h": "names the descriptors that its implementation waits for",
     "broker/front/common/rates/rate_ledger.h": "locks the one ledger in which all I/O threads count",
+    "broker/front/common/writes/topic_ways.h": "locks the one table by which all I/O threads take turns",
+    "broker/front/common/writes/unstored_values.h": "locks the one list that all I/O threads write",
     "broker/routing/process_routes.cc": "locks the one table that all I/O threads read",
 }
 

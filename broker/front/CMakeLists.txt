@@ -1,7 +1,7 @@
 add_room(front
   SOURCES dispatch.cc front.cc parts.cc shard_answers.cc
           common/probe.cc common/queue_rules.cc
-          common/rates/rate_ledger.cc common/rates/rate_plan.cc common/topic_ways.cc
+          common/rates/rate_ledger.cc common/rates/rate_plan.cc common/writes/topic_ways.cc
           connections/admission/rate_gate.cc delivery/throttle.cc
           connections/admission/admission.cc connections/admission/admission_report.cc
           connections/admission/admission_window.cc connections/auth_flow.cc
@@ -33,8 +33,8 @@ add_room(front
           common/effects.h common/ids.h common/mutant.h common/offers.h common/probe.h
           common/memory_use.h common/queue_rules.h common/settings.h common/weighing.h
           common/rates/fading_map.h common/rates/rate.h common/rates/rate_ledger.h
-          common/rates/rate_plan.h common/rates/selector.h common/unstored_values.h
-          common/retained_writes.h common/topic_ways.h
+          common/rates/rate_plan.h common/rates/selector.h common/writes/unstored_values.h
+          common/writes/retained_writes.h common/writes/topic_ways.h
           connections/admission/rate_gate.h delivery/throttle.h
           connections/admission/admission.h connections/admission/admission_report.h
           connections/admission/admission_window.h connections/admission/patience.h
@@ -44,7 +44,7 @@ add_room(front
           connections/ownership/proven_names.h connections/registry.h connections/session_end.h
           connections/session_on_demand.h connections/session_opens.h connections/session_start.h
           connections/steering/client_mover.h connections/steering/directory.h
-          connections/steering/steering.h connections/stop_rounds.h
+          connections/steering/steering.h connections/steering/stop_rounds.h
           delivery/delivery.h delivery/gateway_port.h delivery/mail.h delivery/mailroom.h
           delivery/packet_trace.h delivery/publish_layouts.h delivery/share_ledger.h
           delivery/stages.h delivery/wire.h

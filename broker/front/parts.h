@@ -14,7 +14,7 @@
 #include "broker/front/connections/steering/client_mover.h"
 #include "broker/front/connections/steering/directory.h"
 #include "broker/front/connections/steering/steering.h"
-#include "broker/front/connections/stop_rounds.h"
+#include "broker/front/connections/steering/stop_rounds.h"
 #include "broker/front/delivery/gateway_port.h"
 #include "broker/front/fanout/shared/group_nodes.h"
 #include "broker/front/fanout/wills.h"

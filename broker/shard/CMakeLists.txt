@@ -6,7 +6,7 @@ add_room(shard
           delivery/itineraries.cc
           maintenance/change_mode.cc maintenance/directory.cc maintenance/split.cc
           state/bodies.cc state/lanes.cc state/members.cc state/outboxes.cc state/queue.cc
-          state/retained_reads.cc state/retained_sweep.cc state/session_rows.cc state/sessions.cc
+          state/retained/retained_reads.cc state/retained/retained_sweep.cc state/session_rows.cc state/sessions.cc
           state/wills.cc
           store/payload_rows.cc store/payload_uses.cc store/state_reader.cc store/state_writer.cc
   HEADERS effects.h mutant.h shard.h
@@ -15,8 +15,8 @@ add_room(shard
           delivery/current_entry.h delivery/copies.h delivery/itineraries.h delivery/groups.h
           maintenance/split.h
           state/bodies.h state/durable_session.h state/lanes.h state/members.h state/outboxes.h
-          state/queue.h state/retained_reads.h state/retained_sweep.h state/sessions.h state/wills.h
+          state/queue.h state/retained/retained_reads.h state/retained/retained_sweep.h state/sessions.h state/wills.h
           store/payload_rows.h store/payload_uses.h store/state_reader.h store/state_writer.h
-          state/held_grants.h state/setup.h state/expiries.h state/superseded.h
+          state/held_grants.h delivery/setup.h state/expiries.h state/retained/superseded.h
   MAY_USE base mqtt access session routing records storage
   PACKAGES fmt::fmt)

@@ -22,7 +22,7 @@
 #include "broker/shard/delivery/session_delivery.h"
 #include "broker/shard/state/lanes.h"
 #include "broker/shard/state/outboxes.h"
-#include "broker/shard/state/retained_sweep.h"
+#include "broker/shard/state/retained/retained_sweep.h"
 #include "broker/shard/state/wills.h"
 
 namespace godwit::shard {
@@ -146,10 +146,6 @@ class Shard {
                      records::SessionNumber served = {});
   // Stores the message as the retained message of its topic.
   void store_retained(ByteView record, const records::MessageRecord& message);
-
-  // Gives the session those retained messages of the batch that are not outdated for it.
-  void give_retained(DurableSession& session, const records::RetainedBatch& batch,
-                     const records::SubscriptionRecord& options);
 
   ShardSetup setup_;
   records::Keys keys_;

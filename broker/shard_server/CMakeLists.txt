@@ -7,7 +7,7 @@ add_room(shard_server
           client/group_way.cc client/lane.cc client/shard_client.cc
           common/command_size.cc common/leases.cc common/probe.cc common/witnesses.cc
           leader/leadership.cc leader/proposals.cc leader/queue_guard.cc leader/registrar.cc
-          leader/replies.cc leader/slices.cc leader/late_receivers.cc
+          leader/replies.cc leader/slices.cc common/late_receivers.cc
           members/former_members.cc
           members/member_probe.cc members/meta_replica.cc members/rebalancer.cc
           members/accepted_loss.cc
@@ -20,14 +20,14 @@ add_room(shard_server
           replica/front_feed.cc replica/outline.cc replica/outline_history.cc
           replica/shard_replica.cc
           server/answer_router.cc server/batch_exchange.cc server/lane_exchange.cc
-          server/leader_balancer.cc server/lease_exchange.cc server/local_shards.cc
+          server/leader_balancer.cc server/leases/lease_exchange.cc server/local_shards.cc
           server/routes/drains.cc server/routes/group_exchange.cc server/routes/group_hints.cc
           server/membership_driver.cc server/leading/performer.cc server/leading/proposer.cc
           server/routes/outline_exchange.cc server/routes/retained_barriers.cc
           server/routes/witness_exchange.cc server/shard_server.cc server/routes/topic_reads.cc
           server/storage/route_sources.cc server/storage/shard_storage.cc
           server/apply/applier.cc server/apply/raft_events.cc server/apply/workers.cc
-          server/lane_guard.cc
+          server/leases/lane_guard.cc
   HEADERS driver_options.h shard_turn.h
           backup/backup_check.h backup/backup_format.h backup/backup_intake.h backup/backup_rows.h
           backup/backup_source.h backup/backup_window.h backup/backup_calls.h backup/backup_cut.h
@@ -38,7 +38,7 @@ add_room(shard_server
           leader/attached_processes.h leader/entry_times.h leader/leader_rules.h leader/leadership.h
           leader/pending_request.h leader/proposals.h leader/queue_guard.h leader/registrar.h
           leader/outline_feeds.h leader/replies.h leader/slices.h leader/terms.h
-          leader/late_receivers.h
+          common/late_receivers.h
           members/former_members.h
           members/member_probe.h members/meta_replica.h members/rebalancer.h
           members/accepted_loss.h
@@ -51,7 +51,7 @@ add_room(shard_server
           replica/front_feed.h replica/front_routes.h replica/known_shards.h replica/outline.h
           replica/outline_history.h replica/shard_clock.h replica/shard_replica.h
           server/answer_router.h server/batch_exchange.h server/lane_exchange.h
-          server/leader_balancer.h server/lease_exchange.h server/local_shards.h
+          server/leader_balancer.h server/leases/lease_exchange.h server/local_shards.h
           server/routes/drains.h server/routes/group_exchange.h server/routes/group_hints.h
           server/membership_driver.h server/leading/performer.h server/leading/proposer.h
           server/routes/outline_exchange.h server/routes/retained_barriers.h
@@ -59,6 +59,6 @@ add_room(shard_server
           server/routes/topic_reads.h
           server/shard_server.h server/storage/shard_storage.h
           common/handover.h server/apply/applier.h server/apply/raft_events.h server/apply/workers.h
-          server/cutoff_exchange.h server/lane_guard.h
+          server/leases/cutoff_exchange.h server/leases/lane_guard.h
   MAY_USE base mqtt access session routing records storage shard raft membership replica
   PACKAGES fmt::fmt)

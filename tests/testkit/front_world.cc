@@ -8,7 +8,7 @@
 #include <stdexcept>
 
 #include "broker/front/common/rates/rate_ledger.h"
-#include "broker/front/common/retained_writes.h"
+#include "broker/front/common/writes/retained_writes.h"
 #include "tests/testkit/world_shards.h"
 
 namespace godwit::testkit {

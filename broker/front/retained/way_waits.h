@@ -1,6 +1,6 @@
 // WayWaits holds back a RETAIN message of this front while its topic has messages on another way
-// (P-29, common/topic_ways.h). A topic with one writer never waits. In a cluster the class does
-// nothing, because the shard of the topic orders.
+// (P-29, common/writes/topic_ways.h). A topic with one writer never waits. In a cluster the class
+// does nothing, because the shard of the topic orders.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "broker/front/common/retained_writes.h"
+#include "broker/front/common/writes/retained_writes.h"
 #include "broker/front/delivery/wire.h"
 #include "broker/front/shards/shard_link.h"
 #include "broker/front/state/session_table.h"

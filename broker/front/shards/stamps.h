@@ -4,8 +4,8 @@
 // Thread: the front's. Pure.
 #pragma once
 
-#include "broker/front/common/retained_writes.h"
 #include "broker/front/common/settings.h"
+#include "broker/front/common/writes/retained_writes.h"
 #include "broker/session/session_key.h"
 
 namespace godwit::front {

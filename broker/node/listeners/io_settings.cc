@@ -4,7 +4,7 @@
 
 #include "base/os/clocks.h"
 #include "broker/front/common/rates/rate_ledger.h"
-#include "broker/front/common/retained_writes.h"
+#include "broker/front/common/writes/retained_writes.h"
 #include "broker/node/listeners/gateway_settings.h"
 #include "broker/node/listeners/listeners.h"
 

@@ -10,7 +10,7 @@
 #include "broker/access/grant.h"
 #include "broker/mqtt/types/share_strategy.h"
 #include "broker/mqtt/types/types.h"
-#include "broker/records/cutoff.h"
+#include "broker/records/commands/cutoff.h"
 #include "broker/records/group_list.h"
 #include "broker/records/ids.h"
 

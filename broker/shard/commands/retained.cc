@@ -5,7 +5,7 @@
 #include "broker/records/rows/row_codec.h"
 #include "broker/shard/mutant.h"
 #include "broker/shard/shard.h"
-#include "broker/shard/state/superseded.h"
+#include "broker/shard/state/retained/superseded.h"
 
 namespace godwit::shard {
 
@@ -70,7 +70,7 @@ void Shard::operator()(const records::RetainedBatch& batch) {
   }
   session->row.retained_taken = batch.number;
   sessions_.touch(*session);
-  give_retained(*session, batch, *options);
+  copies_.give_retained(*session, batch, *options);
   records::SubscriptionRecord changed = *options;
   changed.retained_pending = !batch.last;
   if (batch.last) {
@@ -80,25 +80,6 @@ void Shard::operator()(const records::RetainedBatch& batch) {
   }
   if (changed != *options) {
     sessions_.subscribe(*session, {batch.filter, std::move(changed)});
-  }
-}
-
-void Shard::give_retained(DurableSession& session, const records::RetainedBatch& batch,
-                          const records::SubscriptionRecord& options) {
-  BigEndianReader messages(as_bytes(batch.messages));
-  while (messages.left() > 0) {
-    const ByteView rest = as_bytes(batch.messages).subspan(messages.offset());
-    const auto message = entry_.take_message(messages);
-    if (!message) {
-      return;
-    }
-    records::QueuedMessage copy = copy_by(options, *message);
-    const bool is_outdated =
-        session.reads.is_outdated(batch.filter, hash_of(*message, session), message->version);
-    if (copy.qos != mqtt::Qos::kAtMostOnce && !is_outdated) {
-      copy.retain = true;  // MQTT-3.3.1-8.
-      copies_.give(session, rest.first(rest.size() - messages.left()), std::move(copy));
-    }
   }
 }
 

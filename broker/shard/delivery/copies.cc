@@ -19,6 +19,10 @@ bool is_denied(const std::vector<records::Denial>& denials, std::string_view top
          std::ranges::binary_search(found->sessions, session);
 }
 
+std::uint64_t hash_of(const MessageRecord& message, const DurableSession& session) {
+  return siphash({session.row.client_hash, session.number.value()}, as_bytes(message.topic.text()));
+}
+
 void note_live(const MessageRecord& message, DurableSession& session) {
   if (message.retain && !session.reads.empty() && !planted(Mutant::kRetainedAfterNewer)) {
     session.reads.saw({hash_of(message, session), session.row.next_sequence, message.version});
@@ -26,10 +30,6 @@ void note_live(const MessageRecord& message, DurableSession& session) {
 }
 
 }  // namespace
-
-std::uint64_t hash_of(const MessageRecord& message, const DurableSession& session) {
-  return siphash({session.row.client_hash, session.number.value()}, as_bytes(message.topic.text()));
-}
 
 void Copies::give(DurableSession& session, ByteView record, records::QueuedMessage copy) {
   const records::BodyRef body = needs_.bodies.add(record);
@@ -84,6 +84,25 @@ void Copies::give_to_subscribers(const MessageRecord& message, Published& publis
               {.qos = qos,
                .retain = message.retain && receiver.bits.retain_as_published != 0,
                .identifiers = std::move(receiver.identifiers)});
+  }
+}
+
+void Copies::give_retained(DurableSession& session, const records::RetainedBatch& batch,
+                           const records::SubscriptionRecord& options) {
+  BigEndianReader messages(as_bytes(batch.messages));
+  while (messages.left() > 0) {
+    const ByteView rest = as_bytes(batch.messages).subspan(messages.offset());
+    const auto message = needs_.entry.take_message(messages);
+    if (!message) {
+      return;
+    }
+    records::QueuedMessage copy = copy_by(options, *message);
+    const bool is_outdated =
+        session.reads.is_outdated(batch.filter, hash_of(*message, session), message->version);
+    if (copy.qos != mqtt::Qos::kAtMostOnce && !is_outdated) {
+      copy.retain = true;  // MQTT-3.3.1-8.
+      give(session, rest.first(rest.size() - messages.left()), std::move(copy));
+    }
   }
 }
 

@@ -18,14 +18,10 @@ struct Published {
   records::SessionNumber served = {};
 };
 
-// Returns the hash under which the session's RetainedReads know the topic of the message.
-[[nodiscard]] std::uint64_t hash_of(const records::MessageRecord& message,
-                                    const DurableSession& session);
-
 class Copies {
  public:
   struct Needs {
-    const CurrentEntry& entry;
+    CurrentEntry& entry;
     Bodies& bodies;
     SessionDelivery& delivery;
   };
@@ -36,6 +32,10 @@ class Copies {
   void give_copy(Published& published, DurableSession& session, records::QueuedMessage copy);
   void give_to_subscribers(const records::MessageRecord& message, Published& published,
                            std::vector<Receiver>& receivers);
+
+  // Gives the session those retained messages of the batch that are not outdated for it.
+  void give_retained(DurableSession& session, const records::RetainedBatch& batch,
+                     const records::SubscriptionRecord& options);
 
  private:
   Needs needs_;

@@ -7,9 +7,9 @@
 #include <functional>
 
 #include "broker/shard/delivery/current_entry.h"
+#include "broker/shard/delivery/setup.h"
 #include "broker/shard/state/lanes.h"
 #include "broker/shard/state/outboxes.h"
-#include "broker/shard/state/setup.h"
 
 namespace godwit::shard {
 

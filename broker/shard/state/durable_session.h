@@ -18,7 +18,7 @@
 #include "broker/shard/mutant.h"
 #include "broker/shard/state/members.h"
 #include "broker/shard/state/queue.h"
-#include "broker/shard/state/retained_reads.h"
+#include "broker/shard/state/retained/retained_reads.h"
 
 namespace godwit::shard {
 

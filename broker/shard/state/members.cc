@@ -62,6 +62,7 @@ void Members::hear(const records::MemberReport& news, const records::Target& tar
       return;  // The member has left already.
     }
     member = all_.emplace(std::string(target.client_id), Row()).first;
+    count(member->second, 1);
   }
   if (news.kind == Kind::kLeft) {
     ready_.erase(turn_of(*member));

@@ -6,7 +6,7 @@
 
 #include "broker/access/authentication/logins.h"
 #include "broker/access/rules/policy.h"
-#include "broker/shard_server/leader/late_receivers.h"
+#include "broker/shard_server/common/late_receivers.h"
 
 namespace godwit::shard_server {
 

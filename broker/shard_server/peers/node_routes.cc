@@ -88,7 +88,7 @@ NodeRoute NodeRoutes::state_of(const Route& route) const {
 
 void NodeRoutes::announce(const Route& route, NodeId self, Answers& answers) {
   const NodeRoute change = state_of(route);
-  // The leaders here need the other routes, for RETAIN messages (leader/late_receivers.h).
+  // The leaders here need the other routes, for RETAIN messages (common/late_receivers.h).
   if (is_of_shared_group(change) || change.takes_all) {
     answers.tell_every(thread_count_, records::NodeRouteTold{self, change});
   }

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "broker/shard_server/server/leading/proposer.h"
-#include "broker/shard_server/server/lease_exchange.h"
+#include "broker/shard_server/server/leases/lease_exchange.h"
 #include "broker/shard_server/server/routes/drains.h"
 #include "broker/shard_server/server/routes/group_exchange.h"
 #include "broker/shard_server/server/routes/outline_exchange.h"

@@ -20,7 +20,7 @@
 #include "broker/shard_server/peers/peer_nodes.h"
 #include "broker/shard_server/server/answer_router.h"
 #include "broker/shard_server/server/leading/proposer.h"
-#include "broker/shard_server/server/lease_exchange.h"
+#include "broker/shard_server/server/leases/lease_exchange.h"
 #include "broker/shard_server/server/local_shards.h"
 #include "broker/shard_server/server/storage/shard_storage.h"
 #include "cluster/membership/membership.h"

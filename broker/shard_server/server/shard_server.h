@@ -16,8 +16,8 @@
 #include "broker/shard_server/server/apply/raft_events.h"
 #include "broker/shard_server/server/apply/workers.h"
 #include "broker/shard_server/server/batch_exchange.h"
-#include "broker/shard_server/server/cutoff_exchange.h"
 #include "broker/shard_server/server/leader_balancer.h"
+#include "broker/shard_server/server/leases/cutoff_exchange.h"
 #include "broker/shard_server/server/membership_driver.h"
 #include "broker/shard_server/server/storage/shard_storage.h"
 

@@ -1,4 +1,4 @@
-#include "broker/front/common/retained_writes.h"
+#include "broker/front/common/writes/retained_writes.h"
 
 #include <gtest/gtest.h>
 

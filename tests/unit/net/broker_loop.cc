@@ -5,7 +5,7 @@
 #include <string>
 
 #include "broker/access/rules/policy.h"
-#include "broker/front/common/retained_writes.h"
+#include "broker/front/common/writes/retained_writes.h"
 #include "broker/gateway/http/door.h"
 #include "broker/mqtt/codec/decoder.h"
 #include "broker/mqtt/codec/encoder.h"

@@ -4,7 +4,7 @@
 
 #include "broker/shard/maintenance/change_mode.h"
 #include "broker/shard/maintenance/split.h"
-#include "broker/shard/state/superseded.h"
+#include "broker/shard/state/retained/superseded.h"
 #include "tests/unit/shard/shard_kit.h"
 
 namespace godwit::shard {

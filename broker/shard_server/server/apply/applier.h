@@ -5,7 +5,7 @@
 #pragma once
 
 #include "broker/shard_server/server/leading/performer.h"
-#include "broker/shard_server/server/lease_exchange.h"
+#include "broker/shard_server/server/leases/lease_exchange.h"
 #include "broker/shard_server/server/routes/outline_exchange.h"
 #include "broker/shard_server/server/storage/route_sources.h"
 

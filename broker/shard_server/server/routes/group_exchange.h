@@ -9,7 +9,7 @@
 #include <set>
 
 #include "broker/shard_server/client/group_way.h"
-#include "broker/shard_server/server/lease_exchange.h"
+#include "broker/shard_server/server/leases/lease_exchange.h"
 #include "broker/shard_server/server/routes/group_hints.h"
 #include "broker/shard_server/server/storage/shard_storage.h"
 

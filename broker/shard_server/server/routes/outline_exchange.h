@@ -7,7 +7,7 @@
 #pragma once
 
 #include "broker/shard_server/server/lane_exchange.h"
-#include "broker/shard_server/server/lease_exchange.h"
+#include "broker/shard_server/server/leases/lease_exchange.h"
 #include "broker/shard_server/server/routes/retained_barriers.h"
 #include "broker/shard_server/server/storage/route_sources.h"
 

@@ -1,4 +1,4 @@
-#include "broker/shard_server/server/lease_exchange.h"
+#include "broker/shard_server/server/leases/lease_exchange.h"
 
 #include <algorithm>
 #include <utility>

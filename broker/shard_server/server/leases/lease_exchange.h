@@ -14,7 +14,7 @@
 #include "broker/shard_server/common/leases.h"
 #include "broker/shard_server/peers/peer_nodes.h"
 #include "broker/shard_server/server/answer_router.h"
-#include "broker/shard_server/server/lane_guard.h"
+#include "broker/shard_server/server/leases/lane_guard.h"
 
 namespace godwit::shard_server {
 

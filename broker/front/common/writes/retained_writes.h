@@ -3,8 +3,8 @@
 // Thread: any.
 #pragma once
 
-#include "broker/front/common/topic_ways.h"
-#include "broker/front/common/unstored_values.h"
+#include "broker/front/common/writes/topic_ways.h"
+#include "broker/front/common/writes/unstored_values.h"
 
 namespace godwit::front {
 

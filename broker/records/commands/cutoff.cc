@@ -1,4 +1,4 @@
-#include "broker/records/cutoff.h"
+#include "broker/records/commands/cutoff.h"
 
 #include <algorithm>
 

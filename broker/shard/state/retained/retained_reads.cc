@@ -1,4 +1,4 @@
-#include "broker/shard/state/retained_reads.h"
+#include "broker/shard/state/retained/retained_reads.h"
 
 #include <utility>
 #include "broker/shard/mutant.h"

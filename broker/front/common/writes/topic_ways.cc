@@ -1,4 +1,4 @@
-#include "broker/front/common/topic_ways.h"
+#include "broker/front/common/writes/topic_ways.h"
 
 #include <algorithm>
 

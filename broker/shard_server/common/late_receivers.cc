@@ -1,4 +1,4 @@
-#include "broker/shard_server/leader/late_receivers.h"
+#include "broker/shard_server/common/late_receivers.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "broker/shard_server/server/lane_guard.h"
+#include "broker/shard_server/server/leases/lane_guard.h"
 
 #include "broker/shard_server/common/mutant.h"
 

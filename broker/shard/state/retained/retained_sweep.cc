@@ -1,4 +1,4 @@
-#include "broker/shard/state/retained_sweep.h"
+#include "broker/shard/state/retained/retained_sweep.h"
 
 #include <algorithm>
 #include <utility>
