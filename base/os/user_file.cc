@@ -5,14 +5,14 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <fmt/format.h>
+#include <sys/mman.h>
 #include <cerrno>
 #include <cstdlib>
 #include <filesystem>
 #include <system_error>
 #include <utility>
 
-#include <fmt/format.h>
-#include <sys/mman.h>
 #include "base/os/text_decode.h"
 
 namespace godwit::os {

@@ -9,6 +9,7 @@
 // share their entries.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <map>
@@ -17,7 +18,6 @@
 #include <string_view>
 #include <vector>
 
-#include <algorithm>
 #include "base/containers/packed_map.h"
 #include "base/time.h"
 #include "broker/access/address_range.h"

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 #include <optional>
-
 #include <tuple>
+
 #include "broker/mqtt/text/utf8.h"
 
 namespace godwit::access {

@@ -2,12 +2,12 @@
 // the option table. The code is pure.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include <optional>
 #include "broker/connector/definition.h"
 #include "broker/outbound/checks.h"
 #include "broker/outbound/credentials.h"

@@ -8,9 +8,9 @@
 #include <optional>
 #include <string>
 #include <string_view>
-
 #include <tuple>
 #include <utility>
+
 #include "base/telemetry/log.h"
 #include "base/time.h"
 #include "broker/access/authentication/authentication.h"

@@ -59,6 +59,6 @@ add_room(shard_server
           server/routes/topic_reads.h
           server/shard_server.h server/storage/shard_storage.h
           common/handover.h server/apply/applier.h server/apply/raft_events.h server/apply/workers.h
-          server/leases/cutoff_exchange.h server/leases/lane_guard.h
+          server/routes/cutoff_exchange.h server/leases/lane_guard.h
   MAY_USE base mqtt access session routing records storage shard raft membership replica
   PACKAGES fmt::fmt)

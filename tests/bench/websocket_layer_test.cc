@@ -2,11 +2,11 @@
 #include "tests/bench/load/websocket_layer.h"
 
 #include <gtest/gtest.h>
-
 #include <array>
 #include <string>
 #include <string_view>
 #include <vector>
+
 #include "tests/bench/test_bytes.h"
 
 namespace godwit::bench {

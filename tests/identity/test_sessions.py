@@ -80,7 +80,7 @@ class Sessions(IdentityTest):
         run("backup", str(backup), "--directory", str(self.godwit.nodes[1].folder)).check_returncode()
         self.expect_queue("d/a/1", "d/a/2")
         self.godwit.stop()
-        self.assertTrue(backup.read_bytes().startswith(b"godwit backup 2\n"))
+        self.assertTrue(backup.read_bytes().startswith(b"godwit backup 3\n"))
         for content in (stored, backup.read_bytes()):
             self.assertTrue(b"stored-role" in content)
             self.assertEqual([part for one in self.tokens for part in one.split(".") if part.encode() in content], [])

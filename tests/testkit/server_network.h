@@ -4,6 +4,7 @@
 
 #include <array>
 #include <functional>
+#include <list>
 #include <map>
 #include <optional>
 #include <random>
@@ -13,7 +14,6 @@
 #include <utility>
 #include <vector>
 
-#include <list>
 #include "broker/shard_server/server/shard_server.h"
 #include "tests/testkit/node_kit.h"
 

@@ -3,9 +3,9 @@
 #pragma once
 
 #include <memory>
+#include <stdexcept>
 #include <vector>
 
-#include <stdexcept>
 #include "base/telemetry/metrics.h"
 #include "base/time.h"
 #include "broker/front/front.h"

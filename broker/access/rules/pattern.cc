@@ -73,6 +73,10 @@ class Reading {
 }  // namespace
 
 bool matches(const Permission& rule, const Subject& subject, mqtt::TopicName topic) {
+  if (const PatternLevel& first = rule.pattern.front();
+      first.kind == PatternLevel::Kind::kLiteral && !topic.text().starts_with(first.text)) {
+    return false;  // Most rules end here.
+  }
   Reading reading(rule, subject);
   do {
     mqtt::TopicLevels levels = topic.levels();

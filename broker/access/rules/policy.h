@@ -21,6 +21,7 @@
 // denied. Otherwise it is allowed if either list allows it.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -29,7 +30,6 @@
 #include <string_view>
 #include <vector>
 
-#include <algorithm>
 #include "base/result.h"
 #include "broker/access/principal.h"
 #include "broker/mqtt/text/topic.h"

@@ -3,15 +3,15 @@
 // pure.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
+#include <deque>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include <array>
-#include <deque>
-#include <optional>
 #include "base/result.h"
 #include "broker/access/passwords/imported_hash.h"
 

@@ -6,10 +6,10 @@
 // Thread: the front's. Pure.
 #pragma once
 
+#include <optional>
 #include <string_view>
 #include <utility>
 
-#include <optional>
 #include "broker/access/rules/policy.h"
 #include "broker/front/common/settings.h"
 #include "broker/front/delivery/throttle.h"

@@ -15,8 +15,8 @@
 #include <cstdint>
 #include <functional>
 #include <map>
-
 #include <set>
+
 #include "base/time.h"
 #include "broker/front/shards/shard_link.h"
 #include "broker/front/shards/when_done.h"

@@ -5,13 +5,13 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 
-#include <deque>
-#include <functional>
 #include "broker/front/common/settings.h"
 #include "broker/front/state/in_shard.h"
 #include "broker/records/shard_mail.h"

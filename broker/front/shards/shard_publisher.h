@@ -11,12 +11,12 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <span>
 #include <string>
 #include <unordered_map>
 #include <vector>
 
-#include <optional>
 #include "broker/front/shards/ordered_publishes.h"
 #include "broker/front/shards/pending_acks.h"
 #include "broker/front/shards/pending_retained.h"

@@ -5,9 +5,9 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <optional>
 
-#include <memory>
 #include "base/time.h"
 #include "broker/front/state/pending_connect.h"
 #include "broker/mqtt/types/reason_code.h"

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <optional>
 #include <set>
-
 #include <utility>
+
 #include "broker/gateway/local/local_clients.h"
 #include "broker/gateway/relay/frame.h"
 #include "broker/gateway/relay/probe.h"

@@ -7,6 +7,7 @@
 #include <sys/socket.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstddef>
 #include <future>
@@ -15,7 +16,6 @@
 #include <thread>
 #include <vector>
 
-#include <array>
 #include "broker/net/sockets/poll_timeout.h"
 
 namespace godwit::net {

@@ -6,8 +6,8 @@
 #include <cstdint>
 #include <functional>
 #include <string>
-
 #include <vector>
+
 #include "base/result.h"
 #include "base/time.h"
 #include "broker/net/sockets/owned_socket.h"

@@ -6,9 +6,9 @@
 #include <netinet/in.h>
 #include <sys/socket.h>
 
+#include <array>
 #include <utility>
 
-#include <array>
 #include "base/check.h"
 #include "base/encoding/siphash.h"
 #include "base/os/user_file.h"

@@ -6,16 +6,16 @@
 // prepared in each exchange, and settings last for one transaction.
 #pragma once
 
+#include <poll.h>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
 #include <string>
 #include <vector>
 
-#include <poll.h>
-#include <map>
 #include "base/time.h"
 #include "broker/outbound/pq/server_error.h"
 #include "broker/outbound/pq/settings.h"

@@ -1,8 +1,8 @@
 #include "broker/outbound/reader/files.h"
 
+#include <ctime>
 #include <utility>
 
-#include <ctime>
 #include "base/os/user_file.h"
 #include "broker/net/layers/tls/pem_file.h"
 #include "broker/net/layers/tls/tls_file.h"

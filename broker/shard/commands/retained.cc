@@ -16,6 +16,14 @@ void Shard::store_retained(ByteView record, const MessageRecord& message) {
   if (!takes_its_place(message, counters_) && !planted(Mutant::kSupersededComesBack)) {
     return;
   }
+  // With a version, a value at QoS 0 is not hidden from a read by an older live one (P-10).
+  Bytes numbered;
+  if (message.stamp.number != 0) {
+    MessageRecord value = message;
+    value.version = ++counters_.last_version;
+    records::append_record(numbered, value);
+    record = numbered;
+  }
   if (setup_.is_clustered) {
     entry_.tell(RetainedStored{std::string(as_text(record))});
   }

@@ -1,9 +1,9 @@
 #include "broker/shard_server/client/lane.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
-#include <set>
 #include "base/telemetry/rare_branch.h"
 #include "broker/records/message_record.h"
 #include "broker/shard_server/common/mutant.h"

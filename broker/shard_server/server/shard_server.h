@@ -17,8 +17,8 @@
 #include "broker/shard_server/server/apply/workers.h"
 #include "broker/shard_server/server/batch_exchange.h"
 #include "broker/shard_server/server/leader_balancer.h"
-#include "broker/shard_server/server/leases/cutoff_exchange.h"
 #include "broker/shard_server/server/membership_driver.h"
+#include "broker/shard_server/server/routes/cutoff_exchange.h"
 #include "broker/shard_server/server/storage/shard_storage.h"
 
 namespace godwit::shard_server {

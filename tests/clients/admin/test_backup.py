@@ -211,7 +211,7 @@ class OfANodeAlone(BackupTest):
         self.expect(self.back_up(node), 0)
         whole, target = self.file.read_bytes(), self.folder / "target"
         middle = len(whole) // 2
-        for content, words in ((b"", "empty"), (b"\x1f\x8b\x08", "unpack"), (b"godwit backup 3\n", "later version"),
+        for content, words in ((b"", "empty"), (b"\x1f\x8b\x08", "unpack"), (b"godwit backup 4\n", "later version"),
                                (whole[:middle], "cut off"), (whole[:-9], "cut off"), (whole + whole[-9:], "damaged"),
                                (whole[:middle] + bytes(64) + whole[middle + 64:], "damaged")):
             with self.subTest(words):

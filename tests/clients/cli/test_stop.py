@@ -109,9 +109,6 @@ class Stop(BrokerTest):
 class StopOfTwoThreads(Stop):
     io_threads = 2
 
-    # Each thread disconnects its own clients, which may then miss the wills of the other thread.
-    test_wills_reach_those_who_are_connected = None
-
 
 if __name__ == "__main__":
     unittest.main()

@@ -140,7 +140,7 @@ class Copies(PayloadTest):
         file = place / "backup"
         done = run("backup", str(file), "--directory", str(nodes[1].folder))
         self.assertEqual(done.returncode, 0, done.stderr)
-        self.assertTrue(file.read_bytes().startswith(b"godwit backup 2\n"))
+        self.assertTrue(file.read_bytes().startswith(b"godwit backup 3\n"))
         self.assertAlmostEqual(file.stat().st_size, sum(map(len, self.payloads)), delta=PIECE_BYTES // 2)
         for node in nodes:
             lose_disk(node)

@@ -1,10 +1,10 @@
 #include "broker/shard_server/peers/node_routes.h"
 
 #include <gtest/gtest.h>
-
 #include <algorithm>
 #include <map>
 #include <string>
+
 #include "tests/unit/shard_server/values.h"
 
 namespace godwit::shard_server {

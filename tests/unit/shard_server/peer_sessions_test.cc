@@ -1,8 +1,8 @@
 #include "broker/shard_server/peers/peer_sessions.h"
 
 #include <gtest/gtest.h>
-
 #include <utility>
+
 #include "tests/unit/shard_server/values.h"
 
 namespace godwit::shard_server {

@@ -3,12 +3,12 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
 #include <vector>
 
-#include <map>
 #include "broker/connector/field.h"
 #include "broker/connector/port.h"
 #include "broker/outbound/pq/connection.h"

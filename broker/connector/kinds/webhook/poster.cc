@@ -1,9 +1,9 @@
 #include "broker/connector/kinds/webhook/poster.h"
 
 #include <curl/curl.h>
-
 #include <algorithm>
 #include <vector>
+
 #include "broker/outbound/reader/files.h"
 
 namespace godwit::webhook {

@@ -2,8 +2,8 @@
 #pragma once
 
 #include <cstdint>
-
 #include <string_view>
+
 #include "base/bytes.h"
 
 namespace godwit::amqp {

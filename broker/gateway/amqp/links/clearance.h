@@ -8,8 +8,8 @@
 #include <optional>
 #include <string>
 #include <string_view>
-
 #include <utility>
+
 #include "broker/gateway/amqp/common/port.h"
 
 namespace godwit::amqp {

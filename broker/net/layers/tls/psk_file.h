@@ -4,8 +4,8 @@
 #include <cstddef>
 #include <string>
 #include <string_view>
-
 #include <vector>
+
 #include "base/result.h"
 #include "broker/net/layers/tls/tls_settings.h"
 

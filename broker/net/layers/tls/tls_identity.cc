@@ -4,9 +4,9 @@
 #include <openssl/err.h>
 #include <openssl/x509v3.h>
 
+#include <array>
 #include <string_view>
 
-#include <array>
 #include "base/encoding/base64.h"
 #include "base/encoding/hex.h"
 #include "broker/access/bans.h"

@@ -1,8 +1,8 @@
 // Draws the clients and their traffic. Each seed has its own subset of the features.
 
+#include <algorithm>
 #include <array>
 
-#include <algorithm>
 #include "tests/sim/cluster/script/draft.h"
 
 namespace godwit::cluster_sim {

@@ -6,8 +6,8 @@
 #include <unistd.h>
 #include <csignal>
 #include <sstream>
-
 #include <utility>
+
 #include "base/check.h"
 #include "base/telemetry/rare_branch.h"
 #include "tests/sim/cluster/play/world.h"
