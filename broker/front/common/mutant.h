@@ -44,6 +44,7 @@ enum class Mutant : std::uint32_t {
   kClosesOldWayAtOnce = 705,  // A change between QoS 0 and above loses what is on its way.
   kReadsWhatComesLive = 719,  // A read brings a value whose predecessors are still to come live.
   kTwoWaysAtOnce = 720,       // A single node routes the RETAIN messages of a topic on any way.
+  kReadsBeforeDetours = 721,  // On a single node, a read overtakes a value in an outbox.
 };
 
 }  // namespace godwit::front

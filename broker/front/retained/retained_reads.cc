@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "base/check.h"
+#include "broker/front/common/mutant.h"
+#include "broker/front/common/writes/retained_writes.h"
 #include "broker/front/retained/retained.h"
 
 namespace godwit::front {
@@ -102,7 +104,15 @@ void Retained::begin(std::uint64_t number, std::uint64_t behind) {
   }
   read->second.behind = behind;
   if (!link_->is_clustered()) {
-    caught_up(number);
+    TopicWays& ways = settings_->retained_writes->ways;
+    if (const auto last = ways.detours(); last && !planted(Mutant::kReadsBeforeDetours)) {
+      link_->after_drain([this, &ways, last, number] {
+        ways.detours_ended(*last);
+        caught_up(number);
+      });
+    } else {
+      caught_up(number);
+    }
     return;
   }
   const auto filter = mqtt::TopicFilter::from_checked(read->second.filter);

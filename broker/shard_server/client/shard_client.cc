@@ -374,7 +374,12 @@ void ShardClient::write_requests(std::vector<Request>& requests, Instant now, bo
     request.token = sent_;
     if (auto* open = std::get_if<records::Open>(&request.command)) {
       open->attachment = attachment_;
-      open->yields_after = asked.again ? open->yields_after : records::Epoch();
+      // This node may not know the client's previous connection yet, so a young Open never yields.
+      constexpr Duration kYoungFor = std::chrono::seconds(1);
+      asked.first_sent = std::min(asked.first_sent, now);
+      if (now < asked.first_sent + kYoungFor) {
+        open->yields_after = {};
+      }
       if (asked.is_gone) {
         rare_branch<"an Open is sent for a client that has gone">();
         open->registered = kGone;

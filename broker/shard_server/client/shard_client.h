@@ -103,6 +103,7 @@ class ShardClient {
     bool again = false;
     bool is_gone = false;                 // The client of this Open has left.
     records::Attachment sent_under = {};  // Attachment under which it was last sent.
+    Instant first_sent = kNever;
   };
   using AllAsked = std::map<Token, Asked>;
 

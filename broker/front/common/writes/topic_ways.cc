@@ -21,6 +21,7 @@ TopicWays::Entry TopicWays::enter(std::uint64_t topic, Way way) {
     its.taken = mark_;
   }
   its.written = mark_;
+  detours_ += way.through ? 1U : 0U;
   return is_first ? Entry::kFirst : Entry::kFollows;
 }
 
@@ -60,6 +61,16 @@ void TopicWays::drained(std::uint64_t mark) {
   std::erase_if(topics_, [&](const auto& one) {
     return one.second.written <= drained_ && one.second.line.empty();
   });
+}
+
+std::optional<std::uint64_t> TopicWays::detours() {
+  const std::lock_guard lock(mutex_);
+  return detours_ > detours_ended_ ? std::optional(detours_) : std::nullopt;
+}
+
+void TopicWays::detours_ended(std::uint64_t last) {
+  const std::lock_guard lock(mutex_);
+  detours_ended_ = std::max(detours_ended_, last);
 }
 
 }  // namespace godwit::front

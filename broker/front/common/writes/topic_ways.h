@@ -39,6 +39,11 @@ class TopicWays {
   [[nodiscard]] std::uint64_t mark();
   void drained(std::uint64_t mark);
 
+  // A message that passes a shard is retained only afterwards, so a read has to wait for a drain.
+  // Returns a number for `detours_ended` if one may be on its way.
+  [[nodiscard]] std::optional<std::uint64_t> detours();
+  void detours_ended(std::uint64_t last);
+
  private:
   struct Receiver {
     routing::Destination destination;
@@ -57,6 +62,8 @@ class TopicWays {
   std::unordered_map<std::uint64_t, Topic> topics_;
   std::uint64_t mark_ = 1;
   std::uint64_t drained_ = 0;
+  std::uint64_t detours_ = 0;
+  std::uint64_t detours_ended_ = 0;
 };
 
 }  // namespace godwit::front
