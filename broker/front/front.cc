@@ -267,6 +267,7 @@ void Front::tick(Turn& turn) {
   parts_->route_wait.advance(turn.now);
   parts_->retained_quota.advance(turn.now);
   parts_->way_waits.advance(turn.now);
+  parts_->stop_rounds.tick(turn.now);
   parts_->group_storage.tick(turn.now);
   parts_->begin_next_turn(turn.now);
   parts_->advance_fanouts(turn.now);
@@ -300,7 +301,8 @@ Instant Front::next_deadline() const {
                   parts_->route_wait.next_deadline(), parts_->retained_quota.next_deadline(),
                   parts_->admission.next_deadline(), parts_->large_publishes.next_deadline(),
                   parts_->event_publisher.next_deadline(), parts_->lease_guard.next_deadline(),
-                  parts_->throttle.next_deadline(), parts_->way_waits.next_deadline());
+                  parts_->throttle.next_deadline(), parts_->way_waits.next_deadline(),
+                  parts_->stop_rounds.next_deadline());
 }
 
 void Front::set_policy(const access::Policy& policy, Turn& turn) {
@@ -339,7 +341,7 @@ void Front::stop(std::span<const records::WillToMatch> waiting_wills, Turn& turn
   // Wills go out first, so that subscribers receive them before they are disconnected.
   parts_->wills.publish_at_stop(waiting_wills, turn.now);
   parts_->way_waits.stop();
-  parts_->stop_rounds.begin(server_reference);
+  parts_->stop_rounds.begin(server_reference, turn.now);
   parts_->take_own_mail(turn.now);
 }
 

@@ -90,6 +90,7 @@ TEST_F(OldWrites, a_resent_open_yields_to_a_newer_connection_at_another_node) {
     TestClient& older = cluster_.node(slow).open();
     older.send_connect(name, spec);
     const TestClient& newer = cluster_.connect(leader, name, spec);
+    pass(1);  // A younger Open does not yield.
     cluster_.mend();
     cluster_.cut(slow, leader);  // The first Open is lost.
     cluster_.pass(std::chrono::milliseconds(50));

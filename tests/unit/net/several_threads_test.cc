@@ -141,12 +141,16 @@ TEST(SeveralThreads, a_thread_that_has_ended_holds_up_nobody) {
   BrokerLoop loop(two_threads());
   LoopClient client(loop, "c", 0);
   loop.thread(1).begin_stop();
+  loop.turn(1);
+  loop.clock.advance(std::chrono::seconds(2));  // It waits so long for the wills of others.
   ASSERT_TRUE(loop.run_until([&] { return loop.ended(1); }));
   // The route of its subscription is mail for the ended thread.
   client.send(subscribe_bytes("somewhere/else"));
   client.send(publish_bytes("t", "x", mqtt::Qos::kAtLeastOnce, 1));
   client.expect(mqtt::PacketType::kPuback);
   loop.thread(0).begin_stop();
+  loop.turn(0);
+  loop.clock.advance(std::chrono::seconds(2));
   client.expect(mqtt::PacketType::kDisconnect);
 }
 

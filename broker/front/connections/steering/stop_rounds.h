@@ -22,7 +22,8 @@ class StopRounds {
         mailroom_(mailroom) {}
 
   // Call it when this front has published its wills.
-  void begin(std::string_view server_reference) {
+  void begin(std::string_view server_reference, Instant now) {
+    until_ = now + kPatience;
     server_reference_ = server_reference;
     close_clients(/*with_open=*/false);  // Their wills would come too late.
     next_round();
@@ -32,10 +33,18 @@ class StopRounds {
     ++heard_.at(mail.round);
     advance();
   }
+  // A front that is stalled must not keep the clients of this one from their DISCONNECT.
+  void tick(Instant now) {
+    while (is_running() && now >= until_) {
+      next_round();
+    }
+  }
+  [[nodiscard]] Instant next_deadline() const { return is_running() ? until_ : kNever; }
   [[nodiscard]] bool is_running() const { return begun_ > 0 && begun_ <= kRounds; }
 
  private:
   static constexpr std::uint8_t kRounds = 2;  // A will for a shared group passes the group's home.
+  static constexpr Duration kPatience = std::chrono::seconds(2);
 
   void advance() {
     while (is_running() && heard_.at(begun_ - 1U) + 1 == settings_.thread_count) {
@@ -64,6 +73,7 @@ class StopRounds {
   Lifecycle& lifecycle_;
   Mailroom& mailroom_;
   std::string server_reference_;
+  Instant until_;
   std::uint8_t begun_ = 0;
   std::array<std::uint16_t, kRounds> heard_{};  // So many other fronts have begun each round.
 };

@@ -46,6 +46,13 @@ class Outage {
     }
     await("connect-waits-for-lost-shard", [&] { return look_at_clients(false); });
     await("request-waits-for-lost-shard", [&] { return look_at_clients(true); });
+    // A node keeps the former kind of read for half a minute after a rise.
+    if (stage_.outcome.excuses(Excuse::kBelowLevel4,
+                               lost_ != 0 &&
+                                   (history_.was_alone || history_.plan.line.has("level")) &&
+                                   history_.is_below_level_4(began_ - std::chrono::seconds(30)))) {
+      return;
+    }
     await("read-waits-for-lost-shard", [&] {
       const auto written = std::ranges::find(history_.messages, topic, &Message::topic);
       const bool is_owed = visitor.is_served() && written->completed != kNever;
