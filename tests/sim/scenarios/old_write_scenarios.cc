@@ -69,6 +69,52 @@ TEST_F(OldWrites, a_leader_without_a_lease_on_routes_sends_a_late_value_to_their
   EXPECT_EQ(received(reader), Texts{"late"});
 }
 
+// The clients are at the node that leads neither their shard nor that of the topic.
+class SlowCopies : public Scenario {
+ protected:
+  SlowCopies() { pass(kReadsOnceAfterSeconds); }
+  void hold_copies() {
+    cluster_.hold(of_topic_, of_sessions_, BrokerCluster::Streams::kPeerBatches);
+  }
+
+  const std::size_t of_sessions_ = leader_of(0);
+  const std::size_t of_topic_ = leader_of(1);
+  const std::size_t third_ = 0 + 1 + 2 - of_sessions_ - of_topic_;
+  const std::string topic_ = name_in(1);
+};
+
+TEST_F(SlowCopies, one_for_a_former_subscriber_does_not_hide_the_newer_value) {
+  TestClient& former = subscriber(third_, 0, topic_);
+  TestClient& publisher = client(third_, 0);
+  TestClient& reader = client(third_, 0);
+  hold_copies();
+  publish(publisher, topic_, "old", true);
+  Bytes raw;
+  cluster_.send(former, make_unsubscribe(raw, topic_, ++packet_ids_));
+  publish(publisher, topic_, "new", true);
+  push_subscribe(reader, topic_);
+  cluster_.pass(std::chrono::milliseconds(200));
+  cluster_.mend();
+  pass(2);
+  EXPECT_EQ(received(reader), (Texts{"old", "new"}));
+}
+
+TEST_F(SlowCopies, a_read_leaves_out_the_value_that_comes_live) {
+  TestClient& publisher = client(of_topic_, 1);
+  TestClient& reader = client(third_, 0);
+  cluster_.hold(of_topic_, third_, BrokerCluster::Streams::kFrames);
+  publish(publisher, topic_, "old", true);
+  cluster_.subscribe(reader, topic_, mqtt::Qos::kAtLeastOnce);
+  hold_copies();
+  publish(publisher, topic_, "new", true);
+  cluster_.mend();
+  hold_copies();
+  cluster_.pass(std::chrono::milliseconds(500));
+  cluster_.mend();
+  pass(2);
+  EXPECT_EQ(received(reader), Texts{"new"});
+}
+
 TEST_F(OldWrites, a_read_of_one_topic_asks_one_shard_once) {
   pass(kReadsOnceAfterSeconds);
   const std::string topic = name_in(1);
