@@ -3,8 +3,12 @@
 import os
 import pathlib
 import re
+import subprocess
 
 from kit.metrics_page import LABEL, SAMPLE
+
+# For a test that counts up to a limit of each thread, or of what docs/operations/threads.md lists.
+ONE_THREAD = "io_threads=1"
 
 
 def several(count, in_cluster=True):
@@ -15,6 +19,12 @@ def several(count, in_cluster=True):
 
 def as_flags(options):
     return [word for name, value in options.items() for word in ("--set", f"{name}={value}")]
+
+
+def _is_first_release(word):
+    """That program does not start with a variable for `shard_threads`."""
+    is_program = os.path.basename(word) == "godwit" and os.path.isfile(word)
+    return is_program and b"godwit 0.1." in subprocess.run([word, "--version"], capture_output=True, check=False).stdout
 
 
 def thread_variables(command):
@@ -30,6 +40,8 @@ def thread_variables(command):
     own = set(re.findall(r"\w+", own.replace("--io-threads", "io_threads")))
     if "io_threads" in own:
         own.add("connection_placement")
+    if any(_is_first_release(word) for word in command):
+        own.add("shard_threads")
     return {f"GODWIT_{name.upper()}": str(value) for name, value in several(int(count), False).items() if name not in own}
 
 

@@ -62,7 +62,8 @@ def of_build(top: pathlib.Path, build: Build) -> Job:
 def _of_module(top: pathlib.Path, stage: Stage, module: Module) -> Job:
     report = file_of(top, stage.name, module.name, ".json")
     command = [sys.executable, str(RUN_MODULE), str(report), module.path, module.only, *module.without]
-    return Job(stage.name, module.name, stage.lane, command, top, {}, lambda: reports.read(report))
+    lane = Lane.LAST if module.name in stage.last else stage.lane
+    return Job(stage.name, module.name, lane, command, top, {}, lambda: reports.read(report))
 
 
 def _of_ctest_test(top: pathlib.Path, stage: Stage, test: dict[str, Any]) -> Job:

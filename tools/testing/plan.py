@@ -44,6 +44,7 @@ class Stage:
     ctest: dict[str, str] = field(default_factory=dict)
     python: list[str] = field(default_factory=list)
     python_again: list[str] = field(default_factory=list)
+    last: list[str] = field(default_factory=list)
     jobs_from: str = ""
 
 

@@ -107,6 +107,9 @@ void SubscribeReplies::route_confirmed(std::uint64_t barrier) {
 
 void SubscribeReplies::finish(const Waiting& waiting) {
   Connection* connection = needs_.connections.find(waiting.connection);
+  if (waiting.holds_input) {
+    needs_.wire.resume_after_shards(connection);
+  }
   if (waiting.way.is_any() && connection != nullptr && connection->is<Open>()) {
     needs_.subscriptions.confirm(*connection->slot(), waiting.way);
     connection->slot()->in_shard->changes_way = false;

@@ -29,6 +29,7 @@ struct SubscribeReply {
   std::vector<std::uint64_t> stored_groups;     // Groups that shards must store before the SUBACK.
   std::vector<ClientEvents::Filter> announced;  // The client event names these filters.
   WayChange way = {};
+  bool holds_input = false;  // Nothing more is read from the client before the reply.
 };
 
 class SubscribeReplies {

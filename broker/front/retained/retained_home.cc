@@ -31,7 +31,8 @@ routing::RetainedLimits share_of(const FrontSettings& settings) {
   const std::size_t all = settings.shards.count;
   const std::size_t extra = settings.self.value() < all % settings.thread_count ? 1 : 0;
   const std::size_t own = std::max<std::size_t>(1, all / settings.thread_count + extra);
-  return {.messages_max = settings.retained.messages_max * own / all,
+  // Rounded down, a small limit would leave no place at all.
+  return {.messages_max = (settings.retained.messages_max * own + all - 1) / all,
           .bytes_max = settings.retained.bytes_max * own / all};
 }
 

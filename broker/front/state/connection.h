@@ -121,7 +121,7 @@ struct Connection {
   bool waits_for_rate : 1 = false;  // Input is paused until a publish is due (delivery/throttle.h).
   bool is_metered : 1 = false;      // Each publish has to pass the throttle.
   bool has_drained : 1 = false;     // The next UNSUBSCRIBE has waited (packets/group_leaves.h).
-  // Input is paused for a drain. It is still read after a reset, and before a takeover.
+  // Input is paused for a drain or barrier. It is still read after a reset, and before a takeover.
   bool waits_for_drain : 1 = false;
   bool is_stopped : 1 = false;     // The front stops, and reads nothing after the will.
   bool queue_refuses : 1 = false;  // The session was opened with QueueLimits::refuses.

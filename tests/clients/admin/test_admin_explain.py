@@ -9,6 +9,7 @@ from kit.broker import wait_until
 from kit.members import KEPT
 from kit.released import SECOND_RELEASE, release_in
 from kit.small_disk import WANTS_HALF_AS_WORDS, SmallDisk
+from kit.threads import ONE_THREAD
 
 MEBIBYTE = 1 << 20
 NO_LOCAL = 4
@@ -111,7 +112,7 @@ class Explain(AdminOfOne):
 
     def test_the_memory_budget(self):
         self.start_with_admin("limits.memory_budget_bytes=16 MiB", "limits.write_buffer_max=64 MiB",
-                              "limits.retained_bytes_max=1 MiB", "limits.queue_bytes_max=4 MiB")
+                              "limits.retained_bytes_max=1 MiB", "limits.queue_bytes_max=4 MiB", ONE_THREAD)
         publisher = self.connected(self.broker, "p")
         self.fill_until("memory_budget")
         self.expect("refused", "memory_budget")
@@ -128,7 +129,7 @@ class Explain(AdminOfOne):
         self.expect_refusal("packet_too_large", 0x95, size=1024)
 
     def test_no_place_for_a_retained_message(self):
-        self.start_with_admin("limits.retained_messages_max=1")
+        self.start_with_admin("limits.retained_messages_max=1", ONE_THREAD)
         self.admin.publish("first", retain=True)
         self.expect_refusal("retained_full", 0x97, retain=True)
         self.assertEqual(self.admin.problem("POST", "/publish", topic="a", payload="x", qos=0, retain=True).status, 409)

@@ -304,7 +304,7 @@ class AllOrNothing(ReloadTest):
 
 class Restart(ReloadTest):
     def test_what_needs_a_restart_is_named_and_left(self):
-        broker = self.start()
+        broker = self.start(rest="io_threads = 1\n")
         rest = "io_threads = 3\n" + table("limits", client_id_bytes_max=30)
         rest += table("mqtt", maximum_qos=1)
         self.assertTrue(self.reload(rest=rest, level="debug"))

@@ -15,6 +15,7 @@ from clients.amqp.guarded import ANN, GuardedTest
 from clients.matrix.adapter import ProcessChannel
 from clients.matrix.build import OUT
 from kit.broker import DEADLINE_SECONDS, TOP, table, wait_until
+from kit.threads import ONE_THREAD
 
 ADAPTERS = pathlib.Path(__file__).resolve().parent / "adapters"
 SESSION = "$amqp/ann/app/app"
@@ -47,7 +48,8 @@ class Scenarios:
             setattr(cls, getattr(cls, name).__name__, None)
 
     def setUp(self):
-        self.start_guarded(table("amqp", rejected_topic="fleet/rejected") + table("limits", retained_messages_max=1))
+        one_thread = f"{ONE_THREAD}\n" if self.id().endswith("test_refusals") else ""
+        self.start_guarded(one_thread + table("amqp", rejected_topic="fleet/rejected") + table("limits", retained_messages_max=1))
 
     def start(self, **plan):
         usual = {"port": self.broker.ports_of("amqps")[0], "ca": self.authority.certificate, "name": "app",

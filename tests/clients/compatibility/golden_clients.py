@@ -99,6 +99,10 @@ class ComesBack:
     def _is_allowed_copy(self, message):
         return self._its.get("copies") and seen(message) in self._taken
 
+    def _is_read_again(self, message):
+        """With several I/O threads, a read that begins anew has another order."""
+        return message.retain and any(one["payload"] == message.payload for one in self._taken)
+
     def _repeat(self, one):
         number = one["packet_id"]
         self._client.send_publish(
@@ -114,7 +118,7 @@ class ComesBack:
         """Expects `payload` and nothing else. A surplus message would arrive before it."""
         if "hears" in self._its:
             message = self._client.receive_message()
-            while self._is_allowed_copy(message):
+            while self._is_allowed_copy(message) or (self._its.get("some_again") and self._is_read_again(message)):
                 message = self._client.receive_message()
             self._test.assertEqual((message.topic, message.payload), (self._its["hears"], payload))
             identifier = message.properties.get("subscription_identifier")

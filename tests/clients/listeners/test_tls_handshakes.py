@@ -8,6 +8,7 @@ from kit import tls_client
 from kit.broker import DEADLINE_SECONDS, table, readable, wait_until
 from kit.raw_client import Closed
 from kit.seeds import noise
+from kit.threads import ONE_THREAD
 from kit.tls_broker import TLS_1_2, TLS_1_3, TlsTest, listener
 
 
@@ -118,7 +119,7 @@ class Bounds(TlsTest):
         self.bystander.ping()
 
     def test_the_oldest_makes_room(self):
-        self.start(handshakes_max=3)
+        self.start("--set", ONE_THREAD, handshakes_max=3)
         begun = [self.begin(50) for _ in range(3)]
         self.assertEqual(self.outcome("crowded_out"), 0)
         last, _ = self.begin(50)

@@ -9,6 +9,7 @@ from kit import mqtt_packets as mqtt
 from kit.broker import BrokerTest, run, spread_over, wait_until
 from kit.members import KEPT, MembersTest, with_settings
 from kit.raw_client import RawClient
+from kit.threads import ONE_THREAD
 
 ON = "[mqtt]\nclient_events = true\n"
 
@@ -72,7 +73,7 @@ class OneNode(BrokerTest):
         self.assertTrue(came["sequence"] < went["sequence"] < next_event(reader)["sequence"])
 
     def test_the_next_connect_does_not_overtake_a_disconnect_whose_event_waits_for_the_disk(self):
-        broker = self.start_broker(config=f'{ON}[access]\nallow_anonymous = true\nfirst_user = "ann:pw"\n')
+        broker = self.start_broker(config=f'{ONE_THREAD}\n{ON}[access]\nallow_anonymous = true\nfirst_user = "ann:pw"\n')
         reader_of(self, broker.port, "#", **KEPT)
         ends_session = mqtt.packet(mqtt.DISCONNECT, 0, b"\0\x05\x11\0\0\0\0")
         ann = {"user_name": "ann", "password": b"pw"}

@@ -7,6 +7,7 @@ from kit import mqtt_packets as mqtt
 from kit.broker import BrokerTest, wait_until
 from kit.broker_cluster import BrokerCluster
 from kit.raw_client import RawClient
+from kit.threads import ONE_THREAD
 
 SECONDS_MAX = 60
 ID_NOT_VALID, QUOTA_EXCEEDED, PACKET_TOO_LARGE = 0x85, 0x97, 0x95
@@ -71,7 +72,7 @@ class Limits(BrokerTest):
 
     def test_retained_messages(self):
         # $SYS is off, because its messages are retained as well.
-        flags = ["--set", "limits.retained_messages_max=2", "--set", "sys_interval_seconds=0"]
+        flags = ["--set", "limits.retained_messages_max=2", "--set", "sys_interval_seconds=0", "--set", ONE_THREAD]
         broker = self.start_open_broker(flags=flags)
         publisher = self.client(broker)
         publisher.connect("publisher")
@@ -96,7 +97,7 @@ class RetainedByThreeNodes(unittest.TestCase):
     TOPICS = 1000
 
     def _start(self, limits):
-        cluster = BrokerCluster(f"sys_interval_seconds = 0\n[limits]\n{limits}\n").start()
+        cluster = BrokerCluster(f"{ONE_THREAD}\nsys_interval_seconds = 0\n[limits]\n{limits}\n").start()
         self.addCleanup(cluster.stop)
         return cluster.nodes
 

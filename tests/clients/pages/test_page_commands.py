@@ -23,7 +23,7 @@ OF_THE_TERMINAL = {"help", "config", "directory", "http", "ca_file", "token_file
 NARROWING = {"nodes": {"node"}, "alarms": {"node"}, "listeners": {"node"}, "log show": {"component", "room", "node"},
              "log set": {"room"}, "cluster status": {"check", "shards"}}
 # These options are no arguments of the route. test_page_access.py and test_page_system.py click them.
-NO_ARGUMENTS = {"users set": {"token"}, "users import": {"secrets"}, "cluster rebalance": {"stop"}}
+NO_ARGUMENTS = {"users set": {"token"}, "users import": {"secrets", "hash", "iterations"}, "cluster rebalance": {"stop"}}
 # A new cluster has no button for this command. test_page_system.py clicks it.
 AFTER_AN_UPGRADE = {"cluster raise-level"}
 # Every other command has the summary of its route as its description.
