@@ -83,6 +83,7 @@ const Connection& Front::at(ConnectionIndex index) const { return parts_->connec
   Connection& connection = parts.connections.at(index);
   check_leases(turn);
   Parts::InputShare& share = parts.input_share_of(connection);
+  connection.has_held_packet = connection.has_held_packet && connection.waits_for_drain;
   std::size_t used = 0;
   while (used < input.size() && parts.wants_input(connection)) {
     const auto frame =

@@ -290,12 +290,14 @@ void ConnectFlow::take_over_waiting(ShardLink& link, Instant now) {
   }
   const auto has_held_input = [this](const OpenAnswer& answer) {
     const SessionSlot* slot = own_session(answer.key);
-    return slot != nullptr && slot->connection->waits_for_drain;
+    return slot != nullptr && slot->connection->delays_takeover();
   };
-  if (std::exchange(pause_, Pause::kNone) == Pause::kNone &&
-      std::ranges::any_of(take_overs_, has_held_input)) {
+  const auto is_held = [this, has_held_input] {
+    return std::ranges::any_of(take_overs_, has_held_input);
+  };
+  if (std::exchange(pause_, Pause::kNone) == Pause::kNone && is_held()) {
     pause_ = Pause::kLasts;
-    link.after_held_input([this] { pause_ = Pause::kOver; });
+    link.after_held_input(is_held, [this] { pause_ = Pause::kOver; });
     return;
   }
   for (const OpenAnswer& answer : std::exchange(take_overs_, {})) {

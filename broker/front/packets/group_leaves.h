@@ -30,7 +30,7 @@ class GroupLeaves {
       connection.has_drained = false;
       return false;
     }
-    connection.has_drained = connection.waits_for_drain = true;
+    connection.has_drained = connection.waits_for_drain = connection.has_held_packet = true;
     link_.after_drain(
         [this, id = connection.id] { wire_.resume_after_shards(connections_.find(id)); });
     return true;

@@ -50,7 +50,7 @@ bool WayWaits::holds_retained(Connection& connection, const mqtt::Frame& frame) 
   if (may_route(write)) {
     return false;
   }
-  connection.waits_for_drain = true;
+  connection.waits_for_drain = connection.has_held_packet = true;
   wait(write, [this, id = connection.id] { wire_.resume_after_shards(connections_.find(id)); });
   return true;
 }

@@ -111,9 +111,13 @@ class ShardLink {
     after_drains_.push_back(std::move(next));
     await_drain({ShardWaiter::Kind::kAfterDrain});
   }
-  // A packet that waits for a drain has had its turn by then, unless its topic has busy writers.
-  void after_held_input(std::function<void()> next) {
-    after_drain([this, next = std::move(next)] { after_drain(next); });
+  // Calls `next` after the first drain at which no input is held. Writers that take turns on a
+  // topic may hold it for ever, so the number of drains is bounded.
+  void after_held_input(std::function<bool()> is_held, std::function<void()> next,
+                        int drains = 64) {
+    after_drain([this, is_held = std::move(is_held), next = std::move(next), drains] {
+      drains > 1 && is_held() ? after_held_input(is_held, next, drains - 1) : next();
+    });
   }
   // Drains end in order.
   void drained() {

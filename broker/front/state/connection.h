@@ -123,8 +123,9 @@ struct Connection {
   bool has_drained : 1 = false;     // The next UNSUBSCRIBE has waited (packets/group_leaves.h).
   // Input is paused for a drain or barrier. It is still read after a reset, and before a takeover.
   bool waits_for_drain : 1 = false;
-  bool is_stopped : 1 = false;     // The front stops, and reads nothing after the will.
-  bool queue_refuses : 1 = false;  // The session was opened with QueueLimits::refuses.
+  bool has_held_packet : 1 = false;  // A packet has waited for a drain, and is not read again yet.
+  bool is_stopped : 1 = false;       // The front stops, and reads nothing after the will.
+  bool queue_refuses : 1 = false;    // The session was opened with QueueLimits::refuses.
   // Nothing more is sent: the client has sent DISCONNECT (MQTT-3.14.4-1), or another connection
   // owns the session (P-9).
   bool silenced = false;
@@ -164,6 +165,7 @@ struct Connection {
   [[nodiscard]] bool waits_for_disk() const {
     return pending_acks != nullptr && pending_acks->held_back;
   }
+  [[nodiscard]] bool delays_takeover() const { return waits_for_drain || has_held_packet; }
   // Returns true if the broker has paused the input. The keep alive does not expire meanwhile.
   [[nodiscard]] bool is_held_back() const {
     return waits_for_retained || waits_for_drain || is_stopped || waits_for_rate || fanning_out ||

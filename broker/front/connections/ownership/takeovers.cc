@@ -36,13 +36,23 @@ bool Takeovers::remembers_goodbye(const records::Fence& fence) {
 // A suspended connection may have a DISCONNECT in its socket, so its last turn comes when it
 // resumes.
 void Takeovers::advance() {
+  // A DISCONNECT is forgotten when its Close is answered, which may be before the next drain ends.
+  for (Heard& heard : delayed_) {
+    heard.said_goodbye = heard.said_goodbye || remembers_goodbye(heard.fence);
+  }
   if (heard_.empty() && suspended_.empty() && due_.empty()) {
     return;
   }
   for (const Heard& heard : std::exchange(due_, {})) {
-    const SessionSlot* slot = former(heard.fence);
-    if (slot != nullptr && slot->connection->waits_for_drain) {
-      needs_.link.after_held_input([this, heard] { carry_out(heard); });
+    const auto is_held = [this, heard] {
+      const SessionSlot* slot = former(heard.fence);
+      return slot != nullptr && slot->connection->delays_takeover();
+    };
+    if (is_held()) {
+      needs_.link.after_held_input(is_held, [this, at = delayed_.insert(delayed_.end(), heard)] {
+        carry_out(*at);
+        delayed_.erase(at);
+      });
     } else {
       carry_out(heard);
     }

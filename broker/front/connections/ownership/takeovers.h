@@ -8,6 +8,7 @@
 // Thread: the front's. Pure.
 #pragma once
 
+#include <list>
 #include <vector>
 
 #include "broker/front/connections/session_opens.h"
@@ -48,6 +49,7 @@ class Takeovers {
   std::vector<Heard> heard_;      // Fences received in this turn.
   std::vector<Heard> suspended_;  // Their connections wait for a lease.
   std::vector<Heard> due_;        // Fences received in the previous turn.
+  std::list<Heard> delayed_;      // Their former connections have input behind a drain.
 };
 
 }  // namespace godwit::front
