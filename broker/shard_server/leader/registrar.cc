@@ -190,12 +190,12 @@ void Registrar::take_over(NodeId node, std::vector<Open> clients, Answers& answe
     }
     const auto* there = replica_.shard().sessions().find(open.tenant, open.client_id);
     const Client* other = find(open.client_hash);
-    if (there != nullptr || !may_open(open.attachment) ||
-        (other != nullptr && other->open.registered > open.registered)) {
+    if (there != nullptr || (other != nullptr && other->open.registered > open.registered)) {
       displace(node, open, answers);
       continue;
     }
-    if (open.registered < cutoffs_.find(node, replica_.shard().id()).registered) {
+    if (!may_open(open.attachment) ||
+        open.registered < cutoffs_.find(node, replica_.shard().id()).registered) {
       const records::OpenRefused over{open.attachment, open.connection};
       answers.tell(thread_of(open.connection), Told{replica_.shard().id(), over}, node);
       continue;

@@ -110,9 +110,11 @@ class Losses {
       path |= bit(attempt.connection->place);
     }
     const bool may_be_stored = message.qos > 0 && cover.changes_way();
+    const int ticks_to_threads = history_.plan.line.number("threads") > 1 ? 1 : 0;
+    const Duration hop =
+        history_.plan.tick * (path != bit((*connection)->place) ? 8 : ticks_to_threads);
     const bool has_just_come =
-        path != bit((*connection)->place) &&
-        (*connection)->accepted + 8 * history_.plan.tick > period.from &&
+        (*connection)->accepted + hop > period.from &&
         session.cover(message, {(*connection)->opened, period.until}).floor != kNoQos;
     if (outcome_.excuses(Excuse::kRoutesFollow, has_just_come)) {
       return true;
