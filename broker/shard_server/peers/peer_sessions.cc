@@ -64,7 +64,7 @@ void PeerSessions::Partner::begin_anew() {
     ++ours;
     is_heard = false;
   }
-  cutoffs_told = 0;
+  cutoffs_told = timed = 0;
   unsent.clear();
   unread.clear();
   unread_bytes = 0;
@@ -75,6 +75,18 @@ void PeerSessions::Partner::confirm_up_to(std::uint64_t last) {
   while (!unread.empty() && unread.front().number <= last) {
     unread_bytes -= unread.front().bytes;
     unread.pop_front();
+  }
+}
+
+void PeerSessions::Partner::time_round_trip(const PeerBatch& reply, std::size_t weight,
+                                            Instant now) {
+  if (timed == 0 || reply.has_read < timed) {
+    return;
+  }
+  timed = 0;
+  // Any other batch may have waited at its writer, and got its `has_read` later.
+  if (weight == 0 || reply.lease_request != 0) {
+    delay.bound(reply.written, now - timed_at, now);
   }
 }
 
@@ -172,12 +184,14 @@ PeerSessions::Heard PeerSessions::hear(NodeId from, const PeerBatch& peer_batch,
     return {};
   }
   partner.read = peer_batch.number;
-  partner.untold_bytes += weight_of(peer_batch);
+  const std::size_t weight = weight_of(peer_batch);
+  partner.untold_bytes += weight;
   const bool begins = peer_batch.number == 1 && !is_first_again;
   const bool was_heard = partner.is_heard;
   if (peer_batch.to == self_ && peer_batch.hears == partner.ours) {
     partner.is_heard = true;
     partner.confirm_up_to(peer_batch.has_read);
+    partner.time_round_trip(peer_batch, weight, now);
   } else {
     partner.begin_anew();
   }
@@ -197,6 +211,10 @@ void PeerSessions::take(Instant now, std::vector<BatchTo>& peer_batches) {
         continue;
       }
       partner.next_try = now + kRetryInterval;
+    }
+    if (partner.is_heard && (partner.timed == 0 || partner.timed > partner.written)) {
+      partner.timed = partner.written + 1;
+      partner.timed_at = now;
     }
     bool is_written = false;
     while (partner.has_news() && partner.unread_bytes < kUnreadBytesMax) {

@@ -106,6 +106,9 @@ class PeerSessions {
     std::uint64_t relayed = 0;       // The highest number of a relayed message of that process.
     std::uint64_t cutoffs_told = 0;  // A cursor in the table, for this peer session.
     Delay delay;
+    // Whatever confirms this peer batch of `ours` was written after `timed_at`; 0 means none.
+    std::uint64_t timed = 0;
+    Instant timed_at;
     bool is_over = false;      // A relayed message is newer than all peer batches of `theirs`.
     bool owes_answer = false;  // The peer waits to learn whether its batches are read.
     Instant next_try = Instant::min();
@@ -123,6 +126,7 @@ class PeerSessions {
     [[nodiscard]] bool has_news() const { return !unsent.empty() || !draft.empty(); }
     void begin_anew();
     void confirm_up_to(std::uint64_t last);
+    void time_round_trip(const records::PeerBatch& reply, std::size_t weight, Instant now);
   };
 
   // Returns null if too many bytes are in flight to that node or the peer session is not open.
