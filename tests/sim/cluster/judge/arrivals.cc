@@ -64,7 +64,10 @@ class Arrivals {
     if (arrival.is_retained && !message.retain) {
       find("wrong-message", arrival, "as a retained message");
     }
-    if (message.refused != kNever && (message.qos == 2 || !message.is_resent())) {
+    // A group whose members have QoS 0 gets the first attempt before any shard has it.
+    if (message.refused != kNever && (message.qos == 2 || !message.is_resent()) &&
+        !outcome_.excuses(Excuse::kUnacknowledged, message.is_resent() && arrival.qos == 0 &&
+                                                       message.topic == kSharedTopic)) {
       find("refused-and-delivered", arrival, "although it was refused");  // P-6
     }
   }
