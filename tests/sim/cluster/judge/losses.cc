@@ -191,6 +191,7 @@ class Losses {
       return other != nullptr && !one.is_retained && one.qos > 0 && !other->is_will &&
              other->topic == message.topic && other->qos == message.qos &&
              other->attempts.front().connection == message.attempts.back().connection &&
+             !(message.is_answered_early() && other->is_resent()) &&
              other->sent() > message.attempts.back().sent;
     });
     return message.is_will || found == session.arrivals.end() ? kNever : found->at;
