@@ -9,7 +9,9 @@ constexpr std::size_t kEdge = 3;
 
 class Edge : public Scenario {
  protected:
-  explicit Edge(const shard_server::ServerLimits& limits = {}) : Scenario(limits) {
+  explicit Edge(const shard_server::ServerLimits& limits = {},
+                std::uint32_t level = membership::kNewestLevel)
+      : Scenario(limits, {}, level) {
     cluster_.start_edge(kEdge);
     cluster_.await_ready(kEdge);
   }
@@ -25,7 +27,14 @@ class SlowEdge : public Edge {
   SlowEdge() : Edge({.outline_history_bytes_max = 0, .outline_piece_bytes = 1}) {}
 };
 
-TEST_F(Edge, a_read_waits_for_a_retained_message_between_two_shards) {
+// At level 3 the read has to wait. Later the value comes live.
+class EdgeAtLevel : public Edge, public testing::WithParamInterface<std::uint32_t> {
+ protected:
+  EdgeAtLevel() : Edge({}, GetParam()) {}
+};
+INSTANTIATE_TEST_SUITE_P(Levels, EdgeAtLevel, testing::Values(3U, membership::kNewestLevel));
+
+TEST_P(EdgeAtLevel, a_reader_gets_a_retained_message_that_is_between_two_shards) {
   ASSERT_NE(leader_of(0), leader_of(1));
   const std::string topic = name_in(1);
   TestClient& publisher = client(leader_of(0), 0);

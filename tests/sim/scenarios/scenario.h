@@ -17,8 +17,9 @@ class Scenario : public testing::Test {
   // So long after a node has learnt of feature level 4, its reads ask only their own shards.
   static constexpr int kReadsOnceAfterSeconds = 30;
 
-  explicit Scenario(const shard_server::ServerLimits& limits = {}, const WorldOptions& options = {})
-      : cluster_(options, limits) {
+  explicit Scenario(const shard_server::ServerLimits& limits = {}, const WorldOptions& options = {},
+                    std::uint32_t level = membership::kNewestLevel)
+      : cluster_(options, limits, level) {
     pass(7);  // The leaders spread.
   }
 
