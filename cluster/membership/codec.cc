@@ -69,6 +69,8 @@ void write(const State& state, v1::State& to) {
   }
   to.set_last_edge(state.last_edge.value());
   to.set_edge_changes(state.edge_changes);
+  to.set_has_five_copies(state.copies == kMostVoters);
+  to.set_founded_at(state.founded_at);
   to.set_ring(indexes_of(state.ring, state));
   for (const Goal& goal : state.goals) {
     to.add_goals(indexes_of(goal, state));
@@ -160,13 +162,16 @@ bool read_indexes(const std::string& from, const State& state, std::vector<NodeI
   return true;
 }
 
-bool fits_spread_group(std::size_t voters, std::size_t group) {
-  return voters >= kVoters && voters <= (group == kMetaGroup.value() ? kMetaVotersMax : kVoters);
+// A shard may have more voters than `copies` on its way back from five.
+bool fits_spread_group(std::size_t voters, std::size_t group, const State& state) {
+  const bool may_have_five = group == kMetaGroup.value() || state.has(Feature::kFiveCopies);
+  return voters >= kVoters && voters <= (may_have_five ? kMostVoters : kVoters);
 }
 
 bool read_ring(const v1::State& from, State& state) {
   if (from.ring().empty()) {
-    return from.goals().empty() && state.nodes.size() <= kEverywhereNodesMax &&
+    return from.goals().empty() && state.copies == kVoters &&
+           state.nodes.size() <= kEverywhereNodesMax &&
            (state.nodes.empty() ||
             state.nodes.back().place.value() <= kSeeds + kEverywhereNodesMax);
   }
@@ -178,7 +183,8 @@ bool read_ring(const v1::State& from, State& state) {
     const auto is_in_ring = [&](char index) {
       return from.ring().find(index) != std::string::npos;
     };
-    if (!fits_spread_group(bytes.size(), state.goals.size()) ||
+    if (!fits_spread_group(bytes.size(), state.goals.size(), state) ||
+        (!state.goals.empty() && bytes.size() != state.copies) ||
         !std::ranges::all_of(bytes, is_in_ring) ||
         !read_indexes(bytes, state, state.goals.emplace_back())) {
       return false;
@@ -199,7 +205,7 @@ bool read_placement(const v1::State& from, State& state) {
              std::ranges::count(members, one.node, &raft::Member::node) == 1;
     };
     const std::size_t voters = target->voters().size();
-    const bool fits = state.is_spread() ? fits_spread_group(voters, state.placement.size())
+    const bool fits = state.is_spread() ? fits_spread_group(voters, state.placement.size(), state)
                                         : (voters == 1 || voters == kVoters) &&
                                               members.size() == state.nodes.size();
     if (!fits || !std::ranges::all_of(members, has_own_node)) {
@@ -214,6 +220,8 @@ bool read(const v1::State& from, const Shape& shape, State& state) {
   state.version = from.version();
   state.founders = from.founders();
   state.stored_level = from.stored_level();
+  state.copies = from.has_five_copies() ? kMostVoters : kVoters;
+  state.founded_at = from.founded_at();
   state.last_node = NodeId(from.last_node());
   return std::cmp_less_equal(from.nodes_size(), kNodesMax) &&
          std::cmp_equal(from.placement_size(), shape.groups) && state.version > 0 &&
@@ -296,6 +304,10 @@ Bytes encode(const Report& report) {
   message.set_is_edge(report.is_edge);
   message.set_edge_changes(report.edge_changes);
   message.set_needs_spread(report.needs_spread);
+  message.set_wanted_copies(report.wanted_copies);
+  message.set_founded_at(report.founded_at);
+  message.set_forbids_founding(report.forbids_founding);
+  message.set_older_cluster(report.older_cluster);
   if (report.state) {
     write(*report.state, *message.mutable_state());
   }
@@ -345,7 +357,11 @@ std::optional<Report> decode_report(ByteView bytes, const Shape& shape) {
                 .copied_bytes = message.copied_bytes(),
                 .is_edge = message.is_edge(),
                 .edge_changes = message.edge_changes(),
-                .needs_spread = message.needs_spread()};
+                .needs_spread = message.needs_spread(),
+                .wanted_copies = message.wanted_copies(),
+                .founded_at = message.founded_at(),
+                .forbids_founding = message.forbids_founding(),
+                .older_cluster = message.older_cluster()};
   for (const std::uint64_t node : message.reached()) {
     report.reached.emplace_back(node);
   }
@@ -365,6 +381,7 @@ std::optional<Report> decode_report(ByteView bytes, const Shape& shape) {
       read_conditions(message.replicas(), report.is_edge ? 0 : shape.groups, report.replicas) &&
       report.is_applicant() == (report.node == NodeId()) && has_spare &&
       report.disk != kUnknownDisk &&
+      (report.older_cluster.empty() || is_address(report.older_cluster)) &&
       (!message.has_state() ||
        (read(message.state(), shape, report.state.emplace()) &&
         report.state->version == report.version && report.state->foundation == report.foundation));

@@ -50,6 +50,9 @@ enum class Feature : std::uint8_t {
   kExtendedHashes,
   kCutoffs,
   kRetainedVersions,
+  kFiveCopies,
+  kLostShards,
+  kFoundingTimes,
 };
 
 struct FeatureRow {
@@ -76,6 +79,9 @@ inline constexpr auto kFeatures = std::to_array<FeatureRow>({
     {Feature::kExtendedHashes, 4, "Stored hashes of Django, or with more than 1000000 iterations"},
     {Feature::kCutoffs, 4, "Cutoffs for late publishes, and the largest limits for a shared group"},
     {Feature::kRetainedVersions, 4, "Versions of retained messages"},
+    {Feature::kFiveCopies, 4, "Five copies of each shard"},
+    {Feature::kLostShards, 4, "Wills, restarts and exclusions beside a shard without a majority"},
+    {Feature::kFoundingTimes, 4, "Clusters that yield to an older one"},
 });
 
 [[nodiscard]] constexpr const FeatureRow& row_of(Feature feature) {

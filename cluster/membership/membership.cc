@@ -72,9 +72,10 @@ void Membership::ask_for(const Removal& removal, Instant now) {
   removals_.emplace_back(removal, now + kRemovalPatience);
 }
 
-void Membership::ask_for_spread(Instant now) {
+void Membership::ask_for_copies(std::size_t copies, Instant now) {
+  wanted_copies_ = copies;
   spread_request_ends_ = now + kRemovalPatience;
-  promise_level(level_of(Feature::kSpread));
+  promise_level(level_of(copies == kVoters ? Feature::kSpread : Feature::kFiveCopies));
 }
 
 void Membership::promise_level(std::uint32_t level) {
@@ -118,7 +119,8 @@ void Membership::end_requests() {
   if (!newest_ || newest_->level() > kFirstLevel || now_ >= level_request_ends_) {
     level_request_ends_.reset();
   }
-  if (!newest_ || newest_->is_spread() || now_ >= spread_request_ends_) {
+  if (!newest_ || (newest_->is_spread() && newest_->copies == wanted_copies_) ||
+      now_ >= spread_request_ends_) {
     spread_request_ends_.reset();
   }
 }
@@ -227,6 +229,18 @@ Record Membership::apply_for_membership() const {
     return {record_.pledge, step.founded->find(self_.address)->id, std::move(step.founded)};
   }
   return {.pledge = step.pledge.value_or(record_.pledge), .has_data = record_.has_data};
+}
+
+Address Membership::older_cluster() const {
+  if (newest_ && self_.may_found) {
+    for (const Address& address : links_.addresses()) {
+      if (const Report* report = links_.report_from(address);
+          report != nullptr && is_of_older_cluster(*newest_, address, *report)) {
+        return address;
+      }
+    }
+  }
+  return {};
 }
 
 bool Membership::is_orphaned() const {
@@ -338,7 +352,11 @@ Report Membership::own_report() const {
       .copied_bytes = facts_.copied_bytes,
       .is_edge = self_.is_edge,
       .edge_changes = record_.state ? record_.state->edge_changes : 0,
-      .needs_spread = spread_request_ends_.has_value()};
+      .needs_spread = spread_request_ends_.has_value(),
+      .wanted_copies = spread_request_ends_ ? static_cast<std::uint32_t>(wanted_copies_) : 0,
+      .founded_at = record_.state ? record_.state->founded_at : self_.started_at,
+      .forbids_founding = !self_.may_found,
+      .older_cluster = older_cluster()};
   for (std::uint32_t group = 0; group < facts_.replicas.size(); ++group) {
     const LocalReplica& replica = facts_.replicas[group];
     report.replicas.push_back(replica.condition);
@@ -388,10 +406,13 @@ std::optional<Wait> Membership::wait_of_edge_applicant() const {
 }
 
 Decision Membership::decide(bool proposes) const {
+  const Peers all = peers();
+  if (auto wait = newest_ ? yielding_of(*newest_, all) : std::nullopt) {
+    return {.wait = std::move(wait)};
+  }
   if (self_.is_edge) {
     return {.wait = newest_ ? std::nullopt : wait_of_edge_applicant()};
   }
-  const Peers all = peers();
   if (!newest_) {
     const State* state = state_of_others();
     return {.wait = state != nullptr ? plan(*state, all, self_.shape, {.proposes = false}).wait

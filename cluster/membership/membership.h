@@ -39,6 +39,9 @@ struct Self {
   Duration edge_patience = std::chrono::minutes(1);
   // A spread cluster makes the copies of a node anew when it has not reported for this long.
   Duration recopy_patience = std::chrono::minutes(10);
+  // Without this the node founds no empty cluster, and its cluster is known to be the right one.
+  bool may_found = true;
+  std::uint64_t started_at = 0;  // The Unix time in seconds.
 };
 
 // One replica of this node. Its id is 0 if the node has none of the group.
@@ -94,8 +97,9 @@ class Membership {
   void ask_for_level(Instant now) { level_request_ends_ = now + kRemovalPatience; }
   // Begins the rise to this level, unless a member hinders it (contacts/rise.h).
   void promise_level(std::uint32_t level);
-  // Asks the meta leader to spread the cluster, and begins the rise that this may need.
-  void ask_for_spread(Instant now);
+  // Asks the meta leader for a spread cluster with so many copies, and begins the rise that this
+  // may need.
+  void ask_for_copies(std::size_t copies, Instant now);
   // Call it before `take_change`.
   void see(LocalFacts facts, Instant now);
   void written();
@@ -141,6 +145,8 @@ class Membership {
   void steady(LocalFacts& facts);
   [[nodiscard]] std::vector<NodeId> reached() const;
   [[nodiscard]] std::optional<Wait> wait_of_edge_applicant() const;
+  // See Report::older_cluster.
+  [[nodiscard]] Address older_cluster() const;
   // See Record::is_orphaned.
   [[nodiscard]] bool is_orphaned() const;
 
@@ -158,6 +164,7 @@ class Membership {
   std::vector<std::pair<Removal, Instant>> removals_;
   std::optional<Instant> level_request_ends_;
   std::optional<Instant> spread_request_ends_;
+  std::size_t wanted_copies_ = kVoters;
   std::uint64_t timed_version_ = 0;  // The pause of the moves follows this version and this ring.
   std::vector<NodeId> timed_ring_;
   Instant moves_resume_ = Instant::min();

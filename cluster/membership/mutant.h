@@ -33,6 +33,8 @@ enum class Mutant : std::uint32_t {
   kStopsWithReplicas = 544,        // A node that retires ends before its shards have moved.
   kRisesDespiteEdge = 660,         // The level rises although an edge node does not know it.
   kAdmitsOutdatedEdge = 661,       // An edge node is admitted that does not know the level.
+  kFoundsAlthoughForbidden = 722,  // Empty seeds ignore that founding is forbidden.
+  kNeverYields = 723,              // A second cluster goes on beside the first.
 };
 
 }  // namespace godwit::membership

@@ -6,6 +6,7 @@
 #include "cluster/membership/contacts/rise.h"
 #include "cluster/membership/mutant.h"
 #include "cluster/membership/removal.h"
+#include "cluster/membership/spread/copies.h"
 #include "cluster/membership/spread/moves.h"
 #include "cluster/membership/spread/roster.h"
 #include "cluster/membership/voters/votes.h"
@@ -415,6 +416,11 @@ class Planner {
   [[nodiscard]] std::optional<State> move_replicas() {
     if (!state_.is_spread()) {
       return std::nullopt;
+    }
+    if (const auto copies = due_copies(state_, peers_)) {
+      State next = state_;
+      next.copies = *copies;
+      return with_ring(std::move(next));
     }
     if (has_stale_ring(state_, peers_)) {
       return with_ring(state_);

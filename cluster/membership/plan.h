@@ -34,8 +34,8 @@ struct Occasion {
 
 // Each decision makes one kind of change, and the first of these that is possible: votes move
 // (voters/votes.h), a member is replaced or renewed, a removal advances (removal.h), the cluster
-// becomes spread, nodes are added, the ring changes, replicas move (spread/moves.h), the feature
-// level rises, any number of edge nodes go and come.
+// becomes spread, nodes are added, the copies or the ring change, replicas move (spread/moves.h),
+// the feature level rises, any number of edge nodes go and come.
 [[nodiscard]] Decision plan(const State& state, const Peers& peers, const Shape& shape,
                             Occasion occasion = {});
 

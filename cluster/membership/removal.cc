@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "cluster/membership/mutant.h"
+#include "cluster/membership/spread/copies.h"
 #include "cluster/membership/voters/votes.h"
 
 namespace godwit::membership {
@@ -34,6 +35,12 @@ constexpr std::array<RefusalText, RemovalRefusal::kReasons> kRefusalTexts{{
     {"three_copies",
      " is needed: this cluster keeps three copies of each shard, so three nodes have to stay. Add "
      "a node first. To go on with one node, restore a backup into it."},
+    {"five_copies",
+     " is needed: this cluster keeps five copies of each shard, so five nodes have to stay. Add a "
+     "node first, or run `godwit cluster copies 3`."},
+    {"zones",
+     " is needed: without it one zone would have three of the five copies. Add a node to its zone "
+     "first, or run `godwit cluster copies 3`."},
 }};
 
 Reason reason_for(Standing standing) {
@@ -59,7 +66,7 @@ std::optional<RemovalRefusal> judge_others(const Node& node, const State& state,
       refusal = {reason_for(standing), other.address};
     }
   }
-  return fit >= kVoters ? std::nullopt : refusal;
+  return fit >= state.copies ? std::nullopt : refusal;
 }
 
 // Returns whether a majority of each group's voters report the voters of the placement.
@@ -94,8 +101,14 @@ std::optional<RemovalRefusal> judge(const Removal& removal, const State& state,
     return RemovalRefusal{Reason::kBusy, other->address};
   }
   if (state.is_spread() &&
-      std::cmp_less_equal(std::ranges::count(state.nodes, false, &Node::is_retiring), kVoters)) {
-    return RemovalRefusal{Reason::kThreeCopies, node->address};
+      std::cmp_less_equal(std::ranges::count(state.nodes, false, &Node::is_retiring),
+                          state.copies)) {
+    return RemovalRefusal{state.copies == kVoters ? Reason::kThreeCopies : Reason::kFiveCopies,
+                          node->address};
+  }
+  if (state.copies == kMostVoters && !hindrance_of_five(state, peers) &&
+      hindrance_of_five(state, peers, node->id) == CopiesRefusal::kZones) {
+    return RemovalRefusal{Reason::kZones, node->address};
   }
   if (state.nodes.size() == 1) {
     return RemovalRefusal{Reason::kLastNode, node->address};

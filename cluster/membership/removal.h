@@ -29,8 +29,10 @@ struct RemovalRefusal {
     kIncomplete,
     kLacksSpace,
     kThreeCopies,  // Fewer than three nodes would stay in a spread cluster.
+    kFiveCopies,
+    kZones,  // One zone would have a majority of five copies.
   };
-  static constexpr std::size_t kReasons = 9;
+  static constexpr std::size_t kReasons = 11;
 
   Reason reason = Reason::kNoMember;
   Address address;

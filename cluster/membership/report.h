@@ -84,11 +84,16 @@ struct Report {
   // The process gives this id to each replica that it makes. It is random and lives only in that
   // process's memory, so no replica is ever made twice under one id.
   raft::ReplicaId spare;
-  std::uint64_t copied_bytes = 0;  // Bytes of snapshots that the process has received.
-  std::optional<State> state;      // The node's state, if the receiver has reported an older one.
-  bool is_edge = false;            // The report then has no replicas and no state.
-  std::uint64_t edge_changes = 0;  // That of the node's state.
-  bool needs_spread = false;       // An operator has asked for three copies.
+  std::uint64_t copied_bytes = 0;   // Bytes of snapshots that the process has received.
+  std::optional<State> state;       // The node's state, if the receiver has reported an older one.
+  bool is_edge = false;             // The report then has no replicas and no state.
+  std::uint64_t edge_changes = 0;   // That of the node's state.
+  bool needs_spread = false;        // An operator has asked for a number of copies.
+  std::uint32_t wanted_copies = 0;  // An operator has asked for another State::copies, or 0.
+  // That of the node's state. An applicant names the start of its process.
+  std::uint64_t founded_at = 0;
+  bool forbids_founding = false;  // See Self::may_found.
+  Address older_cluster{};        // The node hears a member of an older cluster there (founding.h).
 
   [[nodiscard]] bool is_applicant() const { return version == 0; }
   // Returns whether the sender's state differs from `other` at most in its edge nodes.

@@ -30,8 +30,8 @@ inline constexpr std::size_t kEverywhereNodesMax = 5;
 inline constexpr std::size_t kEdgesMax = 32;
 // A group has this many voters, or one in a cluster with fewer nodes (voters/votes.h).
 inline constexpr std::size_t kVoters = 3;
-// The meta group of a spread cluster has up to this many.
-inline constexpr std::size_t kMetaVotersMax = 5;
+// The meta group of a spread cluster has up to this many, and with five copies every group has.
+inline constexpr std::size_t kMostVoters = 5;
 
 inline constexpr std::size_t kSeeds = 3;
 
@@ -97,9 +97,14 @@ struct State {
   // The ring orders the storage nodes of a spread cluster (spread/ring.h). It lacks those that
   // retire, and those that have been silent for so long that their copies are made anew.
   std::vector<NodeId> ring;
-  std::vector<Goal> goals;  // A spread cluster has one for each group.
+  std::vector<Goal> goals;       // A spread cluster has one for each group.
+  std::size_t copies = kVoters;  // The goal of a shard has so many nodes: kVoters or kMostVoters.
+  // Empty seeds have founded the cluster at this Unix time, in seconds. It is 0 if one had data, or
+  // if they did not know level 4.
+  std::uint64_t founded_at = 0;
 
-  // Returns whether each shard has three copies, instead of one on every node. That is for good.
+  // Returns whether each shard has `copies` replicas, instead of one on every node. That is for
+  // good.
   [[nodiscard]] bool is_spread() const { return !ring.empty(); }
   [[nodiscard]] bool is_in_ring(NodeId node) const;
   // Returns null if the node is not a storage node, or no longer.

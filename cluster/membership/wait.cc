@@ -69,6 +69,15 @@ constexpr std::array<ObstacleText, kObstacles> kObstacleTexts{{
     {"ring_full",
      " is not admitted, because a cluster has at most 32 storage nodes. Stop it, or make room with "
      "`godwit cluster remove`; a node that is down counts until it is removed."},
+    {"founding_forbidden",
+     " has cluster.may_found = false, and all nodes of cluster.members are empty. Start them with "
+     "the volumes that they had, or restore a backup. To begin without any data, set "
+     "cluster.may_found = true."},
+    {"older_cluster",
+     " belongs to an older cluster with the same cluster.id. This one was founded from empty "
+     "directories, and serves no client meanwhile. Delete nothing. Start the nodes of "
+     "cluster.members with the volumes that they had. If the new cluster is the right one, stop "
+     "that node or give it an empty directory."},
 }};
 
 }  // namespace

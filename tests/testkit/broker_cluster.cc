@@ -55,7 +55,7 @@ void BrokerCluster::raise_level(std::uint32_t level) {
 void BrokerCluster::spread() {
   for (const auto& one : nodes_) {
     if (one != nullptr) {
-      one->shards().server().members().ask_for_spread();
+      one->shards().server().members().ask_for_copies();
     }
   }
   await_moves();

@@ -138,7 +138,7 @@ class Host {
   // Call it only during `on_shard`, and repeat it until it is done.
   [[nodiscard]] virtual LevelRise raise_level(std::uint32_t target) = 0;
   // Asks the cluster for three copies of each shard. No reply comes.
-  virtual void ask_for_spread() = 0;
+  virtual void ask_for_copies() = 0;
 
   // --- only on the service thread ----------------------------------------------------------------
 

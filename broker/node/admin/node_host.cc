@@ -135,8 +135,8 @@ std::vector<std::string> NodeHost::holders_of(ShardId shard) const {
   return names;
 }
 
-void NodeHost::ask_for_spread() {
-  needs_.shards.post([](shard_server::ShardServer& server) { server.members().ask_for_spread(); });
+void NodeHost::ask_for_copies() {
+  needs_.shards.post([](shard_server::ShardServer& server) { server.members().ask_for_copies(); });
 }
 
 void NodeHost::call(NodeId to, const std::string& question, Reply reply) {

@@ -63,7 +63,7 @@ class NodeHost final : public admin::Host {
   [[nodiscard]] admin::LevelRise raise_level(std::uint32_t target) override {
     return needs_.shards.raise_level(target);
   }
-  void ask_for_spread() override;
+  void ask_for_copies() override;
 
   [[nodiscard]] const admin::Operations& operations() const override { return needs_.operations; }
   [[nodiscard]] admin::Steering* steering() override { return needs_.steering; }

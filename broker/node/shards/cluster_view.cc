@@ -134,7 +134,7 @@ void describe_placement(const ClusterKnowledge& facts, admin::MemberFacts& one) 
 void describe_copies(const ClusterKnowledge& facts, admin::ClusterFacts& page) {
   const membership::State& state = *facts.state;
   page.is_spread = state.is_spread();
-  page.copies = page.is_spread ? membership::kVoters : state.nodes.size();
+  page.copies = page.is_spread ? state.copies : state.nodes.size();
   page.failures_tolerated = failures_tolerated(state, facts.peers);
   page.replicas_to_move = replicas_to_move(state);
   for (admin::MemberFacts& one : page.nodes) {

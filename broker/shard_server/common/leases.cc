@@ -65,7 +65,7 @@ bool Leases::renew(Held& held, records::Attachment attachment, Instant from, Ins
   if (held.is_running && now >= held.lease.owns_sessions_until) {
     lose(held);
   }
-  if (now >= from + fresh_length()) {
+  if (now >= from + fresh_length() || abstains_) {
     // A renewal that arrives stale only postpones the expiry, and no client is suspended for longer
     // than one lease. It is better off at another node then.
     if (held.is_running && attachment == held.attachment) {
@@ -88,6 +88,19 @@ bool Leases::renew(Held& held, records::Attachment attachment, Instant from, Ins
   raise(held, held.lease.owns_sessions_until, from + length_);
   next_review_ = std::min(next_review_, held.lease.fresh_until);
   return true;
+}
+
+void Leases::abstain(bool abstains, Instant now) {
+  if (std::exchange(abstains_, abstains) || !abstains) {
+    return;
+  }
+  for (auto& [shard, its] : held_) {
+    if (its.is_running) {
+      its.lease.fresh_until = its.lease.owns_sessions_until = std::min(now, its.lease.fresh_until);
+      lose(its);
+      its.lease.is_interrupted = its.is_news = has_news_ = true;
+    }
+  }
 }
 
 void Leases::lose(Held& held) {

@@ -80,6 +80,9 @@ class Leases {
   // Lets the fronts rely on the shard's routes for longer, because witnesses vouch for them.
   void vouched(ShardId shard, Instant until);
 
+  // A process that abstains ends its leases on sessions and takes no new ones, so it serves nobody.
+  void abstain(bool abstains, Instant now);
+  [[nodiscard]] bool abstains() const { return abstains_; }
   // Returns true while the lease on routes lasts, or witnesses vouch for them.
   [[nodiscard]] bool may_skip(ShardId shard, Instant now) const;
   // Returns true if the lease on sessions is stale, and `review` has not found it lost.
@@ -132,6 +135,7 @@ class Leases {
   std::map<ShardId, Held> held_;
   bool has_news_ = false;  // Some element of `held_` has `is_news` set.
   std::vector<ShardId> lost_;
+  bool abstains_ = false;
   Instant last_lost_at_ = Instant::min();  // The latest of all shards.
   Instant next_review_ = kNever;           // No running lease is stale before this time.
 };

@@ -54,7 +54,7 @@ void MemberProbe::has(const membership::Record& record) {
   level_->set(record.state ? record.state->level() : 0);
   if (const auto& state = record.state) {
     copies_->set(
-        static_cast<std::int64_t>(state->is_spread() ? membership::kVoters : state->nodes.size()));
+        static_cast<std::int64_t>(state->is_spread() ? state->copies : state->nodes.size()));
     to_move_->set(static_cast<std::int64_t>(replicas_to_move(*state)));
   }
 }

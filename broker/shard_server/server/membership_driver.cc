@@ -30,7 +30,8 @@ constexpr std::uint64_t kBehindOutlineMax = 1'000;
 Duration patience_with(membership::Obstacle obstacle) {
   switch (obstacle) {
     case membership::Obstacle::kReplacedDisk:
-      return {};  // That node ends at once.
+    case membership::Obstacle::kOlderCluster:
+      return {};  // That node ends at once, or this one stops serving.
     case membership::Obstacle::kBehind:
     case membership::Obstacle::kUnreached:
       return kOwnerLease;  // Elections follow a death, and a new node has to be dialed.
@@ -148,8 +149,8 @@ void MembershipDriver::ask_for_level() {
   wake();
 }
 
-void MembershipDriver::ask_for_spread() {
-  membership_->ask_for_spread(needs_.shards.now());
+void MembershipDriver::ask_for_copies(std::size_t copies) {
+  membership_->ask_for_copies(copies, needs_.shards.now());
   wake();
 }
 
@@ -207,6 +208,8 @@ void MembershipDriver::look(Instant now) {
 
   note(membership_->peers());
   note(decision.wait, now);
+  needs_.leases.held().abstain(wait_ && wait_->obstacle == membership::Obstacle::kOlderCluster,
+                               now);
   is_changing_ = is_reconciling || decision.next || decision.wait || !takes_part_ || is_needed_ ||
                  has_moves_ || is_incomplete(membership_->record().node);
   next_look_ = now + (is_changing_ ? kChangingInterval : kSettledInterval);

@@ -71,8 +71,8 @@ class MembershipDriver {
 
   void ask_for(const membership::Removal& removal);
   void ask_for_level();
-  // See Membership::ask_for_spread.
-  void ask_for_spread();
+  // See Membership::ask_for_copies.
+  void ask_for_copies(std::size_t copies);
   // See Membership::promise_level.
   void promise_level(std::uint32_t level);
   // Asks the cluster to move this node's votes, because it stops.

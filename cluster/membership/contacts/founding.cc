@@ -28,6 +28,12 @@ std::optional<Wait> hindrance_of_founding(const Peers& peers, const Shape& shape
       return Wait{Obstacle::kHasData, seed};
     }
   }
+  for (const Address& seed : shape.seeds) {
+    if (!has_data && peer_at(peers, seed).report.forbids_founding &&
+        !planted(Mutant::kFoundsAlthoughForbidden)) {
+      return Wait{Obstacle::kFoundingForbidden, seed};
+    }
+  }
   return std::nullopt;
 }
 
@@ -54,6 +60,7 @@ FoundingStep make_offer(const Peers& peers, const Shape& shape) {
   if (all_pledged || planted(Mutant::kFoundsWithoutPledges)) {
     State state = first_state(offer, disks, shape);
     state.store_level(known_level);
+    state.founded_at = state.has(Feature::kFoundingTimes) ? own.founded_at : 0;
     return {.founded = std::move(state)};
   }
   return {};
@@ -92,6 +99,22 @@ FoundingStep found(const Address& self, const Peers& peers, const Shape& shape) 
   }
   return index == 0 ? make_offer(peers, shape)
                     : answer_offer(own, peer_at(peers, shape.seeds.front()).report);
+}
+
+bool is_of_older_cluster(const State& state, const Address& from, const Report& report) {
+  return !report.is_applicant() && !report.is_edge && report.foundation != state.foundation &&
+         report.founded_at < state.founded_at && state.find_member(from) == nullptr &&
+         !planted(Mutant::kNeverYields);
+}
+
+std::optional<Wait> yielding_of(const State& state, const Peers& peers) {
+  for (const Node& node : state.nodes) {
+    if (const Report* report = report_of(state, peers, node);
+        report != nullptr && !report->older_cluster.empty()) {
+      return Wait{Obstacle::kOlderCluster, report->older_cluster};
+    }
+  }
+  return std::nullopt;
 }
 
 }  // namespace godwit::membership

@@ -15,7 +15,10 @@
 // A cluster of empty seeds begins at the highest feature level that all of them know. One with data
 // begins at the level of its store.
 //
-// The function is pure.
+// Seeds that have all lost their disks cannot know of further nodes, and found a second cluster
+// unless that is forbidden. It yields while it hears a node of the first: it serves no client.
+//
+// The functions are pure.
 #pragma once
 
 #include <optional>
@@ -34,5 +37,11 @@ struct FoundingStep {
 
 // Returns the next step of the applicant at `self`. No peer may have reported a state.
 [[nodiscard]] FoundingStep found(const Address& self, const Peers& peers, const Shape& shape);
+
+// At the address of a member, a node of another cluster has only got the wrong disk.
+[[nodiscard]] bool is_of_older_cluster(const State& state, const Address& from,
+                                       const Report& report);
+// Names a node of an older cluster, if a member hears one.
+[[nodiscard]] std::optional<Wait> yielding_of(const State& state, const Peers& peers);
 
 }  // namespace godwit::membership

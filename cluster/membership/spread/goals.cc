@@ -18,14 +18,14 @@ constexpr int kToleranceDivisor = 16;
 // A replica above the mean, rounded up, strains this many times more than another one.
 constexpr int kOverloadWeight = 4;
 
-// A ShardDealer assigns the shards to the triples of a ring, by a local search that begins where
+// A ShardDealer assigns the shards to the sets of a ring, by a local search that begins where
 // they are. It minimizes the strain, which grows with the square of each node's replicas.
 class ShardDealer {
  public:
   ShardDealer(const State& state, const Ring& ring)
-      : triples_(ring.neighbourhoods(kVoters)),
+      : sets_(ring.sets_for_shards()),
         loads_(ring.size()),
-        mean_(static_cast<int>((kVoters * (state.placement.size() - 1) + ring.size() - 1) /
+        mean_(static_cast<int>((state.copies * (state.placement.size() - 1) + ring.size() - 1) /
                                ring.size())),
         price_(mean_ / kToleranceDivisor) {
     for (std::size_t group = 1; group < state.placement.size(); ++group) {
@@ -33,27 +33,27 @@ class ShardDealer {
     }
   }
 
-  // Returns the triple of each shard.
+  // Returns the set of each shard.
   [[nodiscard]] std::vector<Seats> deal() && {
     for (Dealt& shard : shards_) {
-      assign(shard, std::ranges::min(triples_, {}, [&](Seats triple) {
-               return std::pair(shard.copies_for(triple), strain_of(triple, 1));
+      assign(shard, std::ranges::min(sets_, {}, [&](Seats set) {
+               return std::pair(shard.copies_for(set), strain_of(set, 1));
              }));
     }
     while (shift_one() || swap_pairs()) {
     }
     std::vector<Seats> dealt(shards_.size());
-    std::ranges::transform(shards_, dealt.begin(), &Dealt::triple);
+    std::ranges::transform(shards_, dealt.begin(), &Dealt::set);
     return dealt;
   }
 
  private:
   struct Dealt {
     Seats held = 0;
-    Seats triple = 0;
+    Seats set = 0;
     [[nodiscard]] int copies_for(Seats other) const { return std::popcount(other & ~held); }
     [[nodiscard]] int further_copies_for(Seats other) const {
-      return copies_for(other) - copies_for(triple);
+      return copies_for(other) - copies_for(set);
     }
   };
 
@@ -67,38 +67,37 @@ class ShardDealer {
     return strain;
   }
 
-  void assign(Dealt& shard, Seats triple) {
+  void assign(Dealt& shard, Seats set) {
     for (std::size_t position = 0; position < loads_.size(); ++position) {
-      loads_[position] += std::popcount(triple & seat_at(position)) -
-                          std::popcount(shard.triple & seat_at(position));
+      loads_[position] +=
+          std::popcount(set & seat_at(position)) - std::popcount(shard.set & seat_at(position));
     }
-    shard.triple = triple;
+    shard.set = set;
   }
 
-  // Returns one of each kind of shards that have the same nodes and the same triple.
+  // Returns one of each kind of shards that have the same nodes and the same set.
   [[nodiscard]] std::vector<Dealt*> samples() {
     std::set<std::pair<Seats, Seats>> kinds;
     std::vector<Dealt*> found;
     for (Dealt& shard : shards_) {
-      if (kinds.insert({shard.held, shard.triple}).second) {
+      if (kinds.insert({shard.held, shard.set}).second) {
         found.push_back(&shard);
       }
     }
     return found;
   }
 
-  // Gives the shard another triple whose move gains most. Returns false if none gains anything.
+  // Gives the shard another set whose move gains most. Returns false if none gains anything.
   bool shift_one() {
     std::pair<int, int> most{0, 0};  // A move gains in strain, and then in copies.
     std::pair<Dealt*, Seats> best{};
     for (Dealt* shard : samples()) {
-      for (const Seats triple : triples_) {
-        const int copies = shard->further_copies_for(triple);
-        const int relief =
-            strain_of(shard->triple & ~triple, 0) - strain_of(triple & ~shard->triple, 1);
+      for (const Seats set : sets_) {
+        const int copies = shard->further_copies_for(set);
+        const int relief = strain_of(shard->set & ~set, 0) - strain_of(set & ~shard->set, 1);
         if (const std::pair gain(relief - price_ * copies, -copies); gain > most) {
           most = gain;
-          best = {shard, triple};
+          best = {shard, set};
         }
       }
     }
@@ -108,14 +107,14 @@ class ShardDealer {
     return best.first != nullptr;
   }
 
-  // Lets shards swap their triples if that saves copies. Returns false if none do.
+  // Lets shards swap their sets if that saves copies. Returns false if none do.
   bool swap_pairs() {
     bool has_swapped = false;
     const std::vector<Dealt*> kinds = samples();
     for (Dealt* one : kinds) {
       for (Dealt* other : kinds) {
-        if (one->further_copies_for(other->triple) + other->further_copies_for(one->triple) < 0) {
-          std::swap(one->triple, other->triple);
+        if (one->further_copies_for(other->set) + other->further_copies_for(one->set) < 0) {
+          std::swap(one->set, other->set);
           has_swapped = true;
         }
       }
@@ -123,7 +122,7 @@ class ShardDealer {
     return has_swapped;
   }
 
-  const std::vector<Seats> triples_;
+  const std::vector<Seats> sets_;
   std::vector<int> loads_;  // Each position has so many replicas of shards.
   const int mean_;
   const int price_;  // A copy has to lessen the strain by more than this.
@@ -133,9 +132,9 @@ class ShardDealer {
 Seats seats_of_meta_group(const State& state, const Ring& ring, std::vector<Seats> used) {
   std::ranges::sort(used);
   used.erase(std::unique(used.begin(), used.end()), used.end());
-  std::vector<Seats> choices = ring.neighbourhoods(kMetaVotersMax);
+  std::vector<Seats> choices = ring.neighbourhoods(kMostVoters);
   if (choices.empty()) {
-    choices = ring.neighbourhoods(kVoters);
+    choices = ring.sets_for_shards();
   }
   const Seats held = ring.seats_of(state.placement.at(kMetaGroup.value()).members());
   used.push_back(0);
@@ -156,10 +155,10 @@ void set_goals(std::vector<NodeId> nodes, State& state) {
   }
   state.ring = arrange_ring(state, std::move(nodes));
   const Ring ring(state, state.ring);
-  const std::vector<Seats> triples = ShardDealer(state, ring).deal();
-  state.goals = {ring.nodes_at(seats_of_meta_group(state, ring, triples))};
-  for (const Seats triple : triples) {
-    state.goals.push_back(ring.nodes_at(triple));
+  const std::vector<Seats> sets = ShardDealer(state, ring).deal();
+  state.goals = {ring.nodes_at(seats_of_meta_group(state, ring, sets))};
+  for (const Seats set : sets) {
+    state.goals.push_back(ring.nodes_at(set));
   }
   choose_leaders(former, state);
 }

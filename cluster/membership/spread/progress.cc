@@ -18,6 +18,12 @@ std::size_t failures_tolerated(const State& state, const Peers& peers) {
       const Report* report = reports.at(voter.node);
       running +=
           report != nullptr && !report->is_stopping && is_whole(report->replicas.at(group)) ? 1 : 0;
+      // Until a change is committed, the group may still have four voters.
+      if (report != nullptr &&
+          std::ranges::count(report->unsettled, raft::GroupId(static_cast<std::uint32_t>(group))) >
+              0) {
+        least = std::min<std::size_t>(least, 1);
+      }
     }
     least = std::min(least, running - std::min(running, voters.size() / 2 + 1));
   }

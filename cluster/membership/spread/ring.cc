@@ -57,7 +57,8 @@ std::optional<Ring> with_fewer_clashes(const Ring& ring) {
 
 }  // namespace
 
-Ring::Ring(const State& state, std::vector<NodeId> order) : order_(std::move(order)) {
+Ring::Ring(const State& state, std::vector<NodeId> order)
+    : order_(std::move(order)), copies_(state.copies) {
   std::vector<std::string_view> names;
   for (const NodeId node : order_) {
     const std::string_view zone = state.find(node)->zone;
@@ -89,8 +90,8 @@ std::vector<NodeId> Ring::nodes_at(Seats seats) const {
 }
 
 // Returns 0 if the zones allow no set of this size.
-Seats Ring::walk(std::size_t start, std::size_t stride, std::size_t count) const {
-  const std::size_t in_zone_max = zone_count_ >= kVoters ? count / 2 : count + 1 - zone_count_;
+Seats Ring::walk(std::size_t start, std::size_t stride, std::size_t count,
+                 std::size_t in_zone_max) const {
   std::array<std::size_t, kNodesMax> in_zone{};
   Seats seats = 0;
   for (std::size_t step = 0; step < size() && count > 0; ++step) {
@@ -104,10 +105,20 @@ Seats Ring::walk(std::size_t start, std::size_t stride, std::size_t count) const
 }
 
 std::vector<Seats> Ring::neighbourhoods(std::size_t count) const {
+  constexpr std::size_t kZonesForMajority = 3;
+  return sets_of(count, zone_count_ >= kZonesForMajority ? count / 2 : count + 1 - zone_count_);
+}
+
+std::vector<Seats> Ring::sets_for_shards() const {
+  const std::vector<Seats> sets = neighbourhoods(copies_);
+  return sets.empty() ? sets_of(copies_, copies_ / 2 + 1) : sets;
+}
+
+std::vector<Seats> Ring::sets_of(std::size_t count, std::size_t in_zone_max) const {
   std::vector<Seats> sets;
   for (const std::size_t stride : {std::size_t{1}, size() - 1}) {
     for (std::size_t start = 0; start < size(); ++start) {
-      const Seats seats = walk(start, stride, count);
+      const Seats seats = walk(start, stride, count, in_zone_max);
       if (seats != 0 && std::ranges::count(sets, seats) == 0) {
         sets.push_back(seats);
       }
@@ -123,7 +134,7 @@ int Ring::excess_partners(const std::vector<Seats>& sets) const {
     for (const Seats seats : sets) {
       together |= (seats & seat_at(position)) != 0 ? seats : 0;
     }
-    excess += std::max(0, std::popcount(together) - 1 - kPartnersMax);
+    excess += std::max(0, std::popcount(together) - 1 - partners_max(copies_));
   }
   return excess;
 }
@@ -171,7 +182,7 @@ std::vector<NodeId> arrange_ring(const State& state, std::vector<NodeId> nodes) 
   // A node that changes its position changes all its shards, so that is the last resort.
   int least = INT32_MAX;
   for (std::optional<Ring> ring = Ring(state, order); ring; ring = with_fewer_clashes(*ring)) {
-    if (const int excess = ring->excess_partners(ring->neighbourhoods(kVoters)); excess < least) {
+    if (const int excess = ring->excess_partners(ring->sets_for_shards()); excess < least) {
       least = excess;
       order = ring->order();
     }

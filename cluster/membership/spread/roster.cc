@@ -38,7 +38,7 @@ std::vector<NodeId> roster_of(const State& state, const Peers& peers) {
     (is_lost ? lost : roster).push_back(node.id);
   }
   for (const NodeId node : lost) {
-    if (roster.size() < kVoters) {
+    if (roster.size() < state.copies) {
       roster.push_back(node);
     }
   }

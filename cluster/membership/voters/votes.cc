@@ -245,7 +245,7 @@ NodeId leader_in_ring(const State& state, std::size_t group) {
     return chosen;
   }
   const auto rank = [&](const raft::Member& voter) {
-    const std::size_t turn = (voter.node.value() + (kVoters - 1) * group) % kVoters;
+    const std::size_t turn = (voter.node.value() + (state.copies - 1) * group) % state.copies;
     return std::tuple(!state.is_in_ring(voter.node), turn, voter.node);
   };
   return std::ranges::min(target.voters(), {}, rank).node;

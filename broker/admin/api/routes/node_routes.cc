@@ -239,7 +239,7 @@ Outcome<CopiesSet> set_copies(const Call& call) {
       raised.error().detail += " The copies stay as they are until this command is repeated.";
       return fail(std::move(raised.error()));
     }
-    call.host().ask_for_spread();
+    call.host().ask_for_copies();
   }
   for (const Instant until = call.host().now() + kChangeTime; page && !page->is_spread;
        page = show_cluster(call)) {

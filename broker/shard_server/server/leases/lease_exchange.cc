@@ -162,7 +162,7 @@ void LeaseExchange::look(KnownShard& known, Instant now) {
 // late leader would otherwise take all nodes out of a load balancer. It also stays ready
 // beside shards that are down, as long as it may leave them out of publishes.
 void LeaseExchange::look_at_readiness(Instant now) {
-  const bool was_ready = std::exchange(is_ready_, true);
+  const bool was_ready = std::exchange(is_ready_, !held_.abstains());
   last_led_.resize(shards_.size());
   std::int64_t down = 0;
   for (KnownShard& known : shards_.known()) {
@@ -177,7 +177,7 @@ void LeaseExchange::look_at_readiness(Instant now) {
     const bool is_down = is_spared && !held_.may_own(shard, now);
     // A leader gives nothing up, because only a next one would match its due wills again (P-5).
     // It soon has a lease, or steps down.
-    if (known.client().set_down(is_down && !leads, router_.to_fronts())) {
+    if (known.client().set_down((is_down || held_.abstains()) && !leads, router_.to_fronts())) {
       recall_batches(shard);
     }
     down += is_down ? 1 : 0;

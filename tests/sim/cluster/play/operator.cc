@@ -74,7 +74,7 @@ bool Operator::insist() {
   const membership::State* state = members_.newest();
   wants_spread_ = wants_spread_ && (state == nullptr || !state->is_spread());
   if (Machine* asked = wants_spread_ ? anyone_to_ask() : nullptr) {
-    asked->server().members().ask_for_spread();
+    asked->server().members().ask_for_copies();
   }
   std::erase_if(removals_, [&](const Removal& one) {
     const membership::Node* member = members_.member_at(one.place);
