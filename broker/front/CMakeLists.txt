@@ -25,6 +25,7 @@ add_room(front
           packets/subscribe_replies.cc
           retained/retained.cc retained/retained_home.cc retained/retained_quota.cc
           retained/retained_reads.cc retained/retained_to_shard.cc retained/way_waits.cc
+          retained/owed_reads.cc
           shards/message_bytes.cc shards/pending_acks.cc shards/pending_retained.cc
           shards/shard_link.cc shards/shard_publisher.cc
           state/client_events.cc state/connect_packet.cc state/connection.cc state/connector_peer.cc state/session_table.cc

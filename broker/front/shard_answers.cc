@@ -377,6 +377,9 @@ struct TakeAnswer {
   void operator()(const records::LeaseState& lease) const {
     parts.leases.hear(lease, now);
     parts.settings.shards.reads_once = now >= parts.reads_once_from;
+    if (now < lease.fresh_until) {
+      parts.retained.shard_serves(lease.shard);
+    }
   }
   void operator()(const records::CutOff& cut) const { parts.lease_guard.cut_off(cut.connection); }
   void operator()(const records::MoveClients& order) const { parts.mover.take(order); }
@@ -392,8 +395,14 @@ struct TakeAnswer {
     shards.writer = told.process + parts.settings.self.value();
   }
   void operator()(const records::ReadBegins& begins) const {
-    parts.retained.caught_up(waiter_of(begins.token).number, begins.versions,
-                             parts.long_fanouts.last_added());
+    const ShardWaiter waiter = waiter_of(begins.token);
+    if (waiter.kind == ShardWaiter::Kind::kRead) {
+      parts.retained.caught_up(waiter.number, begins.versions, parts.long_fanouts.last_added());
+    } else if (waiter.kind == ShardWaiter::Kind::kCatchUp) {
+      parts.link.caught_up(records::down_in(begins.versions));
+    } else {
+      done(parts, waiter, now);
+    }
   }
   void operator()(const records::NodeNamed& named) const {
     parts.settings.shards.node = named.node;

@@ -105,6 +105,8 @@ struct RetainedBarrier {
   // The shard of the session that reads. If it is set, each shard of the barrier is asked once, and
   // ReadBegins is the answer.
   std::optional<ShardId> reader = {};
+  // Shards that are down are left out, as they are with `reader`. ReadBegins then names them.
+  bool skips_down = false;
 };
 
 // Reports that a front has lost the sessions of these shards, so their clients may have moved to
@@ -235,6 +237,18 @@ struct LeaseState {
   // From this time on, every publish at QoS 1 or 2 goes to the shard as if it matched (P-1).
   // If it lies beyond the other times, witnesses vouch for a shard that has no leader.
   Instant knows_routes_until = Instant::min();
+  Epoch closed_below = {};  // A cutoff has ended the connections with a lower epoch.
+  // While the shard is down, publishes leave out its clean sessions until this time (P-31).
+  Instant skips_clean_until = Instant::min();
+  bool is_excluded = false;  // An operator lets them leave out all its sessions and groups.
+  bool is_full = false;      // No majority of its voters has disk space (P-6).
+
+  [[nodiscard]] bool is_down(Instant now) const {
+    return now >= owns_sessions_until && now < knows_routes_until;
+  }
+  [[nodiscard]] bool skips(bool is_clean, Instant now) const {
+    return is_down(now) && (is_excluded || (is_clean && now < skips_clean_until));
+  }
 };
 // Tells every front the id of its node. A node that starts with an empty directory is given one
 // before it accepts a client (P-18).
@@ -250,9 +264,19 @@ struct FeaturesTold {
 
 // Retained messages up to these versions are on this node, and later ones come to the reader live.
 struct ReadBegins {
+  static constexpr std::uint64_t kDown = UINT64_MAX - 1;  // The version of a shard that is down.
   Token token;
   std::vector<std::uint64_t> versions;  // By shard, or only that of RetainedBarrier::of.
 };
+[[nodiscard]] inline std::vector<ShardId> down_in(const std::vector<std::uint64_t>& versions) {
+  std::vector<ShardId> shards;
+  for (std::size_t shard = 0; shard < versions.size(); ++shard) {
+    if (versions[shard] == ReadBegins::kDown) {
+      shards.emplace_back(static_cast<std::uint16_t>(shard));
+    }
+  }
+  return shards;
+}
 
 // The node has more than its share of the cluster's clients, so the front sends some away.
 struct MoveClients {

@@ -43,11 +43,17 @@ struct Destination {
     return {takes_all ? Kind::kNode : Kind::kNodeAtQos0, node.value()};
   }
   [[nodiscard]] static Destination of(ShardId shard) { return {Kind::kShard, shard.value()}; }
+  // The clean sessions of a shard are a destination of their own.
+  [[nodiscard]] static Destination of_clean(ShardId shard) {
+    return {Kind::kShard, shard.value() + UINT16_MAX + 1U};
+  }
   // Returns the destination for a shared group whose messages are stored in a shard.
   [[nodiscard]] static Destination of_group(std::uint64_t group) { return {Kind::kGroup, group}; }
   [[nodiscard]] static Destination of_group_at_nodes(std::uint64_t group) {
     return {Kind::kGroupAtNodes, group};
   }
+  [[nodiscard]] ShardId shard() const { return ShardId(static_cast<std::uint16_t>(number)); }
+  [[nodiscard]] bool is_clean() const { return kind == Kind::kShard && number > UINT16_MAX; }
   friend bool operator==(const Destination&, const Destination&) = default;
 };
 
@@ -59,6 +65,13 @@ struct Destination {
 [[nodiscard]] constexpr bool is_of_full_queues(TenantId tenant) {
   return tenant.value() >> 30U == 1;
 }
+
+// The routes of clean sessions travel under a third tenant, whose highest bits are 10. This
+// function converts both ways; a table has them under their own tenant, for Destination::of_clean.
+[[nodiscard]] constexpr TenantId toggle_clean(TenantId tenant) {
+  return TenantId(tenant.value() ^ 1U << 31U);
+}
+[[nodiscard]] constexpr bool is_of_clean(TenantId tenant) { return tenant.value() >> 30U == 2; }
 
 class RouteTable {
   class State;

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/bytes.h"
+#include "broker/records/peers/outage.h"
 #include "broker/records/session_event.h"
 #include "broker/session/tracing/traces.h"
 
@@ -78,10 +79,10 @@ struct SessionEnded {
   records::SessionNumber session;
 };
 
-using Event =
-    std::variant<Attached, Opened, OpenRefused, Fence, LaneTaken, LaneRefused, RouteChanged,
-                 RetainedStored, Qos2Received, Qos2Completed, SendPubrel, WrongAck, ShareFreed,
-                 OutboxAdded, WillDue, SessionEnded, ConnectionLost, records::Cutoff>;
+using Event = std::variant<Attached, Opened, OpenRefused, Fence, LaneTaken, LaneRefused,
+                           RouteChanged, RetainedStored, Qos2Received, Qos2Completed, SendPubrel,
+                           WrongAck, ShareFreed, OutboxAdded, WillDue, SessionEnded, ConnectionLost,
+                           records::Cutoff, records::Parked>;
 
 // Dropped counts the messages that were dropped for sessions, by reason.
 struct Dropped {

@@ -65,6 +65,7 @@ enum class Mutant : std::uint32_t {
   kCutoffsSurviveRestore = 710,  // A restored or converted store keeps its cutoffs.
   kOlderLiveHides = 714,         // A live message hides a newer retained one from a read.
   kSupersededComesBack = 715,    // A late value at QoS 0 replaces the write that has reacted to it.
+  kAllRoutesAreClean = 725,      // Publishes leave out the persistent sessions of a lost shard too.
 };
 
 }  // namespace godwit::shard

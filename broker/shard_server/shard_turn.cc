@@ -32,16 +32,22 @@ template <class Change>
 void change_table(routing::RouteTable& table, const Change& change,
                   routing::Destination destination, std::uint32_t generation) {
   const auto filter = mqtt::TopicFilter::from_checked(change.filter);
+  TenantId tenant = change.tenant;
+  if (routing::is_of_clean(tenant)) {
+    tenant = routing::toggle_clean(tenant);
+    destination = routing::Destination::of_clean(destination.shard());
+  }
   if (change.add) {
-    table.add(change.tenant, filter, destination, generation);
+    table.add(tenant, filter, destination, generation);
   } else {
-    table.remove(change.tenant, filter, destination, generation);
+    table.remove(tenant, filter, destination, generation);
   }
 }
 
 void sweep_table(routing::RouteTable& table, const records::RoutesSwept& swept) {
   if (const auto* shard = std::get_if<ShardId>(&swept.of)) {
     table.sweep(routing::Destination::of(*shard), swept.first, swept.generation);
+    table.sweep(routing::Destination::of_clean(*shard), swept.first, swept.generation);
     return;
   }
   for (const bool takes_all : {false, true}) {

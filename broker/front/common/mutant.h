@@ -45,6 +45,8 @@ enum class Mutant : std::uint32_t {
   kReadsWhatComesLive = 719,  // A read brings a value whose predecessors are still to come live.
   kTwoWaysAtOnce = 720,       // A single node routes the RETAIN messages of a topic on any way.
   kReadsBeforeDetours = 721,  // On a single node, a read overtakes a value in an outbox.
+  kReadsLostShard = 734,      // A read takes the values of a lost shard as this node has them.
+  kForgetsLostShard = 735,    // A read never gets the values of a shard that was down.
 };
 
 }  // namespace godwit::front

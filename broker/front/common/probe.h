@@ -32,6 +32,7 @@ enum class DropReason : std::uint8_t {
   kSessionEnded,     // The session or shared group ended before a client had acknowledged it.
   kOvertaken,        // QoS 0 that is late, and whose publisher may have moved to another node.
   kNotStored,        // Acknowledged early, and its shard has lost data or cannot take it.
+  kShardExcluded,    // An operator has chosen to go on without a lost shard.
   kCount,
 };
 

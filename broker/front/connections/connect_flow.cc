@@ -87,7 +87,14 @@ void ConnectFlow::connect(Connection& connection, const mqtt::Frame& frame, Inst
   pending->asks_public_name = asks_public_name(*packet);
   pending->has_user_name = !packet->user_name.value_or("").empty();
   if (packet->client_id.empty()) {
-    pending->key.client_id = make_client_id();
+    constexpr int kDrawsMax = 64;  // The id should be that of a shard that serves.
+    for (int draw = 0; draw < kDrawsMax; ++draw) {
+      pending->key.client_id = make_client_id();
+      const auto shard = client_hash(pending->key, needs_.settings) % needs_.settings.shards.count;
+      if (needs_.leases.is_fresh(ShardId(static_cast<std::uint16_t>(shard)), now)) {
+        break;
+      }
+    }
     pending->client_id_assigned = true;
   }
   Authenticate effect{connection.id, take_question(*packet, *pending)};

@@ -15,6 +15,7 @@
 
 #include "base/random.h"
 #include "broker/front/connections/session_opens.h"
+#include "broker/front/shards/held_leases.h"
 
 namespace godwit::front {
 
@@ -34,6 +35,7 @@ class ConnectFlow {
     FrontProbe& probe;
     const Log& log;
     RateGate rate_gate;
+    const HeldLeases& leases;
   };
   explicit ConnectFlow(const Needs& needs) : needs_(needs) {}
 

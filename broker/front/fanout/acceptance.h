@@ -40,7 +40,8 @@ class Acceptance {
     TenantId tenant;
     const mqtt::Publish& publish;
     std::size_t payload_bytes = publish.payload.size();
-    bool has_place = true;  // See retained/retained_quota.h.
+    bool has_place = true;                // See retained/retained_quota.h.
+    std::optional<ShardId> through = {};  // The shard of the session, for a publish at QoS 2.
   };
 
   Acceptance(const FrontSettings& settings, const Forwarding& forwarding, const FrontProbe& probe)
@@ -48,7 +49,8 @@ class Acceptance {
 
   [[nodiscard]] Verdict verdict(const Question& asked, Instant now) const {
     if (asked.from == From::kWill) {
-      return is_disk_full() && is_queue_full(asked) ? Verdict::kQueueFull : Verdict::kAccept;
+      return is_disk_full(asked, now) && is_queue_full(asked) ? Verdict::kQueueFull
+                                                              : Verdict::kAccept;
     }
     if (settings_.shards.is_too_large(asked.payload_bytes, asked.publish.properties.raw().size())) {
       return Verdict::kTooLarge;
@@ -56,7 +58,7 @@ class Acceptance {
     if (settings_.is_over_budget(probe_.memory_bytes()) && !frees_its_original(asked)) {
       return Verdict::kOverBudget;
     }
-    if (is_disk_full() && !frees_its_original(asked)) {
+    if (is_disk_full(asked, now) && !frees_its_original(asked)) {
       return Verdict::kDiskFull;
     }
     if (!asked.has_place) {
@@ -69,9 +71,10 @@ class Acceptance {
   }
 
  private:
-  [[nodiscard]] bool is_disk_full() const {
+  [[nodiscard]] bool is_disk_full(const Question& asked, Instant now) const {
     const std::atomic<bool>* is_low = settings_.shards.space_is_low;
-    return is_low != nullptr && is_low->load(std::memory_order_relaxed);
+    return (is_low != nullptr && is_low->load(std::memory_order_relaxed)) ||
+           forwarding_.needs_full_shard(asked.tenant, asked.publish, now, asked.through);
   }
   [[nodiscard]] bool is_queue_full(const Question& asked) const {
     return asked.publish.qos != mqtt::Qos::kAtMostOnce &&

@@ -33,7 +33,9 @@ FanoutResult Fanout::distribute(const mqtt::Publish& publish, const PublishSourc
 
 const mqtt::Publish* Fanout::to_retain(const mqtt::Publish& publish, const PublishSource& source) {
   if (source.is_in_shards || publish.payload.empty() ||
-      (source.has_place && !needs_.retained.is_too_much_for_disk(publish))) {
+      (source.has_place && !needs_.retained.is_too_much_for_disk(publish) &&
+       (publish.qos != mqtt::Qos::kAtMostOnce ||
+        !needs_.forwarding.needs_full_shard(source.tenant, publish, source.received)))) {
     return &publish;
   }
   needs_.retained.count_refused();

@@ -39,6 +39,10 @@ void Forwarding::find(const mqtt::Publish& publish, const PublishSource& source)
     return;  // QoS 0 messages do not go through a log.
   }
   look_up(source.tenant, publish.topic, threads_);
+  if (needs_.leases.may_have_down_shards() && publish.qos != mqtt::Qos::kAtMostOnce &&
+      skip_lost(threads_, source.received) && !source.is_in_shards) {
+    needs_.probe.message_dropped(DropReason::kShardExcluded);
+  }
   if (publish.retain) {
     needs_.way_waits.widen(source.tenant, publish.topic, threads_);
   }
@@ -58,18 +62,38 @@ void Forwarding::find(const mqtt::Publish& publish, const PublishSource& source)
   }
 }
 
-bool Forwarding::needs_down_shard(TenantId tenant, const mqtt::Publish& publish,
-                                  Instant now) const {
-  const auto is_down = [&](ShardId shard) { return needs_.leases.is_down(shard, now); };
+std::optional<ShardId> Forwarding::shard_of(const routing::Destination& destination) const {
+  if (destination.kind == routing::Destination::Kind::kGroup) {
+    return GroupStorage::shard_of(destination.number, needs_.settings);
+  }
+  return destination.kind == routing::Destination::Kind::kShard ? std::optional(destination.shard())
+                                                                : std::nullopt;
+}
+
+[[gnu::noinline]] bool Forwarding::skip_lost(std::vector<routing::Destination>& all,
+                                             Instant now) const {
+  bool is_a_loss = false;
+  std::erase_if(all, [&](const routing::Destination& one) {
+    const auto shard = shard_of(one);
+    const bool is_skipped = shard && needs_.leases.state(*shard).skips(one.is_clean(), now);
+    is_a_loss = is_a_loss || (is_skipped && !one.is_clean());
+    return is_skipped;
+  });
+  return is_a_loss;
+}
+
+[[gnu::noinline]] bool Forwarding::needs_shard(TenantId tenant, const mqtt::Publish& publish,
+                                               Instant now,
+                                               const std::function<bool(ShardId)>& is_it) const {
   std::vector<routing::Destination> all;
-  look_up(tenant, publish.topic, all);
-  return (publish.retain && is_down(needs_.shards.shard_of(tenant, publish.topic))) ||
+  if (publish.qos != mqtt::Qos::kAtMostOnce) {
+    look_up(tenant, publish.topic, all);
+    skip_lost(all, now);
+  }
+  return (publish.retain && is_it(needs_.shards.shard_of(tenant, publish.topic))) ||
          std::ranges::any_of(all, [&](const routing::Destination& one) {
-           using enum routing::Destination::Kind;
-           return (one.kind == kShard &&
-                   is_down(ShardId(static_cast<std::uint16_t>(one.number)))) ||
-                  (one.kind == kGroup &&
-                   is_down(GroupStorage::shard_of(one.number, needs_.settings)));
+           const auto shard = shard_of(one);
+           return shard && is_it(*shard);
          });
 }
 
@@ -81,7 +105,7 @@ void Forwarding::file(const routing::Destination& destination, mqtt::Qos publish
   } else if (destination.kind == kGroup && !is_at_most_once) {
     name_group(destination.number);
   } else if (destination.kind == kShard && !is_at_most_once) {
-    add_shard(ShardId(static_cast<std::uint16_t>(destination.number)));
+    add_shard(destination.shard());
   } else if (destination.kind == kGroupAtNodes) {
     loose_groups_.push_back(destination.number);
   }

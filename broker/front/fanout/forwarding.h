@@ -33,6 +33,7 @@ class Forwarding {
     ShardPublisher& shards;
     PendingAcks& pending_acks;
     WayWaits& way_waits;
+    FrontProbe& probe;
   };
   explicit Forwarding(const Needs& needs) : needs_(needs) {}
 
@@ -45,7 +46,16 @@ class Forwarding {
   [[nodiscard]] bool goes_to_a_shard(TenantId tenant, mqtt::TopicName topic) const;
   // Returns whether a publish at QoS 1 or 2 would have to go to a shard that is down.
   [[nodiscard]] bool is_blocked(TenantId tenant, const mqtt::Publish& publish, Instant now) const {
-    return needs_.leases.may_have_down_shards() && needs_down_shard(tenant, publish, now);
+    return needs_.leases.may_have_down_shards() &&
+           needs_shard(tenant, publish, now,
+                       [&](ShardId one) { return needs_.leases.is_down(one, now); });
+  }
+  // The same for a full one. At QoS 2 the publish passes `session`, if that is given.
+  [[nodiscard]] bool needs_full_shard(TenantId tenant, const mqtt::Publish& publish, Instant now,
+                                      std::optional<ShardId> session = {}) const {
+    const auto is_full = [this](ShardId one) { return needs_.leases.is_full(one); };
+    return needs_.leases.has_full_shards() &&
+           ((session && is_full(*session)) || needs_shard(tenant, publish, now, is_full));
   }
 
   void find(const mqtt::Publish& publish, const PublishSource& source);
@@ -74,8 +84,12 @@ class Forwarding {
                std::vector<routing::Destination>& out) const;
   // Adds a destination that is not a thread to `nodes_`, `shards_`, `named_` or `loose_groups_`.
   void file(const routing::Destination& destination, mqtt::Qos published);
-  [[nodiscard]] bool needs_down_shard(TenantId tenant, const mqtt::Publish& publish,
-                                      Instant now) const;
+  [[nodiscard]] bool needs_shard(TenantId tenant, const mqtt::Publish& publish, Instant now,
+                                 const std::function<bool(ShardId)>& is_it) const;
+  // Returns the shard that stores the messages of a destination.
+  [[nodiscard]] std::optional<ShardId> shard_of(const routing::Destination& destination) const;
+  // Removes what does not count in lost shards. Returns true if only an exclusion allows that.
+  bool skip_lost(std::vector<routing::Destination>& all, Instant now) const;
   void add_shard(ShardId shard);
   void add_node(NodeId node);
   void name_group(std::uint64_t group);

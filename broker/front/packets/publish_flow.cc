@@ -24,12 +24,16 @@ ReasonCode check_offers(const Offers& offers, const mqtt::Publish& publish) {
   return ReasonCode::kSuccess;
 }
 
-Acceptance::Question question_of(const session::Session& session, const mqtt::Publish& publish,
+Acceptance::Question question_of(const SessionSlot& slot, const mqtt::Publish& publish,
                                  bool has_place) {
+  const session::Session& session = slot.session;
   return {.from = session.is_connector ? Acceptance::From::kConnector : Acceptance::From::kClient,
           .tenant = session.key.tenant,
           .publish = publish,
-          .has_place = has_place};
+          .has_place = has_place,
+          .through = publish.qos == Qos::kExactlyOnce && slot.is_durable()
+                         ? std::optional(slot.in_shard->shard)
+                         : std::nullopt};
 }
 
 }  // namespace
@@ -77,7 +81,7 @@ Acceptance::Question question_of(const session::Session& session, const mqtt::Pu
   const Verdict verdict =
       packet->qos == Qos::kAtMostOnce
           ? Verdict::kAccept
-          : needs_.acceptance.verdict(question_of(slot.session, *packet, has_place), now);
+          : needs_.acceptance.verdict(question_of(slot, *packet, has_place), now);
   if (verdict != Verdict::kAccept && refuse_at_limit(connection, *packet, verdict)) {
     return;
   }
@@ -109,7 +113,8 @@ ByteView PublishFlow::payload_for_shards(const Connection& connection, const mqt
       needs_.policy.authorize(session.subject(),
                               access::Request::to_publish(packet->qos, packet->retain),
                               packet->topic) &&
-      needs_.acceptance.verdict(question_of(session, *packet, true), now) == Verdict::kAccept;
+      needs_.acceptance.verdict(question_of(*connection.slot(), *packet, true), now) ==
+          Verdict::kAccept;
   const bool is_stored =
       is_accepted && (packet->retain || packet->qos == Qos::kExactlyOnce ||
                       needs_.fanout.goes_to_a_shard(session.key.tenant, packet->topic));

@@ -86,6 +86,12 @@ void Retained::send(std::uint64_t number, const Read& read, SessionSlot& slot,
   if (!read.told.empty() && was_read(read, publish.topic)) {
     return;
   }
+  if (read.is_partial &&
+      read.versions[link_->shard_of(read.tenant, publish.topic.text()).value()] ==
+          records::ReadBegins::kDown &&
+      !planted(Mutant::kReadsLostShard)) {
+    return;
+  }
   if (comes_from_shard(slot, publish.qos, reader.qos)) {
     // A gateway takes the end of a read to mean that the topic has no value.
     if (comes_live(read, publish) && !slot.connection->is_local) {

@@ -77,6 +77,8 @@ class Retained {
   // `versions` are those of records::ReadBegins, and `behind` is as above.
   void caught_up(std::uint64_t number, std::vector<std::uint64_t> versions = {},
                  std::uint64_t behind = 0);
+  // Lets the reads go on that have left out this shard while it was down.
+  void shard_serves(ShardId shard);
   // Called when a session in a shard has taken a slice and its queue is empty again. `reader` is
   // the number that the request to the shard carried.
   void taken_by_shard(std::uint64_t reader);
@@ -119,6 +121,8 @@ class Retained {
     // thread count tells which topics to skip (`was_read`).
     ReadPositions told;
     std::vector<std::uint64_t> versions;  // As in records::ReadBegins; empty if there was none.
+    std::vector<ShardId> owed;            // These shards were down, and get a further pass.
+    bool is_partial = false;              // This pass leaves out the shards whose version is kDown.
 
     // Returns the memory that the read uses, apart from its records.
     [[nodiscard]] std::size_t cost() const;
@@ -163,6 +167,12 @@ class Retained {
   // Schedules the session, because its oldest read may be able to continue.
   void wake(SessionSlot& slot);
   void wake_session_of(const Read& read);
+  // Fits the versions of a new pass to what is owed. Returns false if it has nothing to read.
+  bool plan_pass(Read& read) const;
+  // Takes the read out of its session's line until a shard that it is owed serves again.
+  void put_off(std::uint64_t number, Read& read, SessionSlot& slot);
+  void stop_awaiting(std::uint64_t number, const Read& read);
+  void leave_line(std::uint64_t number, SessionSlot& slot);
   // Removes the read from its session and from `reads_`.
   void end(std::uint64_t number, SessionSlot& slot);
   // Ends a read whose topic has no retained message.
@@ -180,6 +190,7 @@ class Retained {
   RetainedHome* home_;
   std::map<std::uint64_t, Read> reads_;  // Sorted by number, so oldest first.
   std::uint64_t next_number_ = 1;
+  std::set<std::pair<ShardId, std::uint64_t>> put_off_;
   struct Waiter {
     routing::Subscriber subscriber;
     std::uint32_t generation = 0;

@@ -26,8 +26,8 @@ constexpr std::size_t kOutputAhead = std::size_t{128} << 10U;
 
 void Retained::saw_live(SessionSlot& slot, const mqtt::Publish& live) {
   RetainedReads& reads = *slot.retained_reads;
-  if (reads.seen_live.size() > kSeenLiveMax) {
-    return;  // The reads are over: each ends when it next advances.
+  if (reads.numbers.empty() || reads.seen_live.size() > kSeenLiveMax) {
+    return;  // The reads are put off, or over: each ends when it next advances.
   }
   const bool is_new =
       reads.seen_live
@@ -45,7 +45,7 @@ std::uint64_t Retained::prepare(SessionSlot& slot, mqtt::TopicFilter filter, con
   if (slot.retained_reads != nullptr) {
     const std::size_t copies = replace_reader(slot, filter.text(), reader);
     if (copies >= kCopiesMax ||
-        slot.retained_reads->numbers.size() >= settings_->limits.subscriptions_max) {
+        slot.retained_reads->by_filter.size() >= settings_->limits.subscriptions_max) {
       cancel(slot, filter.text());
     }
   }
@@ -132,8 +132,13 @@ void Retained::caught_up(std::uint64_t number, std::vector<std::uint64_t> versio
   }
   read->second.begun = true;
   read->second.behind = std::max(read->second.behind, behind);
-  probe_->retained_reads_changed(0, versions.size() * sizeof(std::uint64_t));
+  probe_->retained_reads_changed(read->second.versions.size() * sizeof(std::uint64_t),
+                                 versions.size() * sizeof(std::uint64_t));
   read->second.versions = std::move(versions);
+  if (!plan_pass(read->second)) {
+    put_off(number, read->second, sessions_->at(read->second.subscriber));
+    return;
+  }
   if (look_ahead(number, read->second)) {
     wake_session_of(read->second);
     return;
@@ -188,6 +193,7 @@ void Retained::drop_records(Read& read) {
 
 void Retained::erase_read(std::uint64_t number) {
   const auto read = reads_.find(number);
+  stop_awaiting(number, read->second);
   drop_records(read->second);
   probe_->retained_reads_changed(read->second.cost(), 0);
   reads_.erase(read);
@@ -196,10 +202,18 @@ void Retained::erase_read(std::uint64_t number) {
 void Retained::end(std::uint64_t number, SessionSlot& slot) {
   RetainedReads& its = *slot.retained_reads;
   its.by_filter.erase({reads_.at(number).filter, number});
-  its.numbers.erase(number);
   erase_read(number);
-  if (slot.retained_reads->numbers.empty()) {
+  leave_line(number, slot);
+}
+
+void Retained::leave_line(std::uint64_t number, SessionSlot& slot) {
+  RetainedReads& its = *slot.retained_reads;
+  its.numbers.erase(number);
+  if (its.by_filter.empty()) {
     forget_reads(slot);
+  } else if (its.numbers.empty()) {
+    its.seen_live.clear();
+    probe_->retained_reads_changed(std::exchange(its.seen_live_bytes, 0), 0);
   } else {
     wake(slot);
   }
@@ -222,8 +236,7 @@ void Retained::cancel(SessionSlot& slot) {
   if (slot.retained_reads == nullptr) {
     return;
   }
-  slot.retained_reads->by_filter.clear();
-  for (const std::uint64_t number : slot.retained_reads->numbers) {
+  for (const auto& [filter, number] : slot.retained_reads->by_filter) {
     erase_read(number);
   }
   forget_reads(slot);
@@ -265,6 +278,9 @@ void Retained::advance(Instant now) {
 }
 
 void Retained::advance(SessionSlot& slot, Instant now) {
+  if (slot.retained_reads->numbers.empty()) {
+    return;
+  }
   // Reads run one after the other, so that a session holds one slice, not one for each read.
   const std::uint64_t number = *slot.retained_reads->numbers.begin();
   switch (advance(number, reads_.at(number), slot, now)) {
@@ -299,7 +315,14 @@ Retained::Progress Retained::advance(std::uint64_t number, Read& read, SessionSl
   read.after.clear();
   read.read_to.clear();
   read.ended = false;
-  return ++read.home < read.homes_end ? Progress::kMore : Progress::kDone;
+  if (++read.home < read.homes_end) {
+    return Progress::kMore;
+  }
+  if (read.owed.empty() || planted(Mutant::kForgetsLostShard)) {
+    return Progress::kDone;
+  }
+  put_off(number, read, slot);
+  return Progress::kWaiting;
 }
 
 }  // namespace godwit::front

@@ -119,11 +119,12 @@ void Retained::hand_to_shard(std::uint64_t number, Read& read, SessionSlot& slot
   const bool home_is_done = progress == Progress::kDone;
   const auto& by_filter = slot.retained_reads->by_filter;
   const auto next = std::next(by_filter.lower_bound({read.filter, 0}));
-  const bool is_last = home_is_done && read.home + 1 == read.homes_end &&
+  const bool is_last = home_is_done && read.owed.empty() && read.home + 1 == read.homes_end &&
                        (next == by_filter.end() || next->first != read.filter);
   const bool has_begun = read.home > 0 || !read.read_to.empty() || home_is_done;
   ReadPositions positions;
-  if (slot.session.is_persistent() && has_begun && !is_last && is_newest(number, read, slot)) {
+  if (slot.session.is_persistent() && has_begun && !read.is_partial && !is_last &&
+      is_newest(number, read, slot)) {
     positions = read.positions(settings_->thread_count, home_is_done);
   }
   const bool has_moved = !positions.empty() && positions != read.told;

@@ -29,11 +29,13 @@ class HeldLeases {
     if (lease.is_interrupted || (had_one && now >= its.owns_sessions_until)) {
       interrupted_.push_back(lease.shard);
     }
-    has_changed_ = has_changed_ || lease.is_interrupted || (had_one && now >= its.fresh_until);
+    has_changed_ = has_changed_ || lease.is_interrupted || lease.closed_below != its.closed_below ||
+                   (had_one && now >= its.fresh_until);
     if (now >= routes_until(its)) {
       last_lapse_ = std::max(last_lapse_, routes_until(its));
     }
     note_if_stale(its, now);
+    full_ += (lease.is_full ? 1 : 0) - (its.is_full ? 1 : 0);
     its = lease;
     all_known_until_ = first_end_of_routes();
     has_vouched_ = std::ranges::any_of(of_, [](const records::LeaseState& one) {
@@ -59,7 +61,13 @@ class HeldLeases {
   // A shard is down while it gives no lease, and witnesses let this front serve without it.
   [[nodiscard]] bool may_have_down_shards() const { return has_vouched_; }
   [[nodiscard]] bool is_down(ShardId shard, Instant now) const {
-    return !may_own(shard, now) && now < routes_until(of_.at(shard.value()));
+    return !of_.empty() && state(shard).is_down(now);
+  }
+  [[nodiscard]] bool has_full_shards() const { return full_ > 0; }
+  [[nodiscard]] bool is_full(ShardId shard) const { return full_ > 0 && state(shard).is_full; }
+  // Requires a cluster.
+  [[nodiscard]] const records::LeaseState& state(ShardId shard) const {
+    return of_.at(shard.value());
   }
   [[nodiscard]] bool is_fresh(ShardId shard, Instant now) const {
     return of_.empty() || now < of_.at(shard.value()).fresh_until;
@@ -113,6 +121,7 @@ class HeldLeases {
   std::vector<ShardId> interrupted_;
   bool has_changed_ = false;  // A lease that was not fresh has been renewed since `taken_at_`.
   bool has_vouched_ = false;
+  int full_ = 0;  // So many shards are full.
   Instant taken_at_ = Instant::min();
   Instant next_change_ = kNever;
   Instant went_stale_ = Instant::min();

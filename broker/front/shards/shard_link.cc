@@ -61,7 +61,8 @@ std::uint64_t ShardLink::catch_up() {
   return last_ticket_;
 }
 
-void ShardLink::caught_up() {
+void ShardLink::caught_up(std::vector<ShardId> missed) {
+  missed_ = std::move(missed);
   if (++reached_ < last_ticket_) {
     await_all();
   }
@@ -71,7 +72,8 @@ void ShardLink::await_all() {
   mail_.retained_barriers.push_back({.from = settings_->self,
                                      .token = token_of({ShardWaiter::Kind::kCatchUp}),
                                      .of = std::nullopt,
-                                     .covers_queues = true});
+                                     .covers_queues = true,
+                                     .skips_down = true});
 }
 
 }  // namespace godwit::front

@@ -125,14 +125,17 @@ class ShardLink {
   // call. `of` limits the request to one shard.
   void await_retained(std::optional<ShardId> of, ShardWaiter waiter,
                       std::optional<ShardId> reader = {}) {
-    mail_.retained_barriers.push_back({settings_->self, token_of(waiter), of, false, reader});
+    mail_.retained_barriers.push_back({settings_->self, token_of(waiter), of, false, reader,
+                                       waiter.kind != ShardWaiter::Kind::kRead});
   }
 
   // Returns a ticket that is reached when the replicas of this node have all that was acknowledged
   // before this call, and every front has been told. Only one barrier is on its way at a time, so
   // nothing piles up while there is no majority.
   [[nodiscard]] std::uint64_t catch_up();
-  void caught_up();
+  void caught_up(std::vector<ShardId> missed = {});
+  // Returns the shards that the latest barrier has left out, because they are down.
+  [[nodiscard]] const std::vector<ShardId>& missed() const { return missed_; }
   [[nodiscard]] bool has_reached(std::uint64_t ticket) const { return ticket <= reached_; }
 
   // Returns the mail of this turn, which the caller takes away.
@@ -145,6 +148,7 @@ class ShardLink {
   records::ShardMail mail_;
   std::deque<std::function<void()>> after_drains_;
   std::uint64_t reached_ = 0;
+  std::vector<ShardId> missed_;
   std::uint64_t last_ticket_ = 0;  // A barrier is on its way while this is above `reached_`.
 };
 

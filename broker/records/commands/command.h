@@ -265,6 +265,7 @@ using Destination = std::variant<ShardId, NodeId>;
 struct OutboxDone {
   Destination destination;
   LaneSequence sequence;
+  bool parks = false;
   friend bool operator==(const OutboxDone&, const OutboxDone&) = default;
 };
 

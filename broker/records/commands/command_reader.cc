@@ -164,11 +164,11 @@ class CommandReader {
                     destinations(from.destinations())};
   }
   Command read(const pb::OutboxDone& from) {
-    OutboxDone done{.sequence = LaneSequence(from.sequence())};
+    OutboxDone done{.sequence = LaneSequence(from.sequence()), .parks = from.parks()};
     if (from.has_shard()) {
       done.destination = fields_.narrow<ShardId>(from.shard());
     } else {
-      fields_.expect(from.has_node());
+      fields_.expect(from.has_node() && !done.parks);
       done.destination = NodeId(from.node());
     }
     return done;

@@ -184,6 +184,7 @@ class Writer {
       to.set_node(std::get<NodeId>(done.destination).value());
     }
     to.set_sequence(done.sequence.value());
+    to.set_parks(done.parks);
   }
   void operator()(const OwnerLost& lost) {
     to_.mutable_owner_lost()->set_attachment(lost.attachment.value());

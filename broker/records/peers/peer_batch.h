@@ -13,6 +13,7 @@
 #include "broker/records/payload_ref.h"
 #include "broker/records/peers/group_hint.h"
 #include "broker/records/peers/node_status.h"
+#include "broker/records/peers/outage.h"
 #include "broker/records/peers/outline.h"
 #include "broker/records/peers/witness.h"
 #include "broker/records/shard_mail.h"
@@ -196,6 +197,9 @@ struct PeerBatch {
 
   // The cutoffs that the writer has learnt since its last batch. They are read first (P-27).
   Cutoffs cutoffs;
+  std::vector<Parked> parked;  // Likewise.
+  OutageQuery outage_query;
+  std::vector<OutageReport> outage_reports;
 
   // Returns true if the peer batch has no content and only shows that its writer is alive.
   [[nodiscard]] bool empty() const {
@@ -206,7 +210,8 @@ struct PeerBatch {
            drain_request == 0 && drained == 0 && relayed.empty() && leaders.empty() &&
            outline_requests.empty() && outline_pieces.empty() && witness_query.number == 0 &&
            witness_reply.number == 0 && revocations.empty() && group_queries.empty() &&
-           group_hints.empty() && !is_farewell;
+           group_hints.empty() && !is_farewell && outage_query.number == 0 &&
+           outage_reports.empty();
   }
 };
 

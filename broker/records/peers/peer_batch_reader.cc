@@ -229,15 +229,25 @@ class PeerBatchReader {
   }
 
   void read_witnesses(const pb::PeerBatch& from, PeerBatch& peer_batch) {
-    peer_batch.witness_query.number = from.witness_query();
-    for (const std::uint32_t one : from.witness_shards()) {
-      peer_batch.witness_query.shards.push_back(shard(one));
-    }
+    peer_batch.witness_query = {from.witness_query(), shards(from.witness_shards())};
     peer_batch.witness_reply = {from.witness_reply(),
                                 {from.witness_epochs().begin(), from.witness_epochs().end()}};
     for (const pb::Revocation& one : from.revocations()) {
       peer_batch.revocations.push_back(
           {shard(one.shard()), NodeId(one.node()), one.number(), one.is_done()});
+    }
+  }
+
+  void read_outages(const pb::PeerBatch& from, PeerBatch& peer_batch) {
+    for (const pb::Parked& one : from.parked()) {
+      peer_batch.parked.push_back({shard(one.from()), shard(one.to()), LaneSequence(one.last())});
+    }
+    peer_batch.outage_query = {from.outage_query(), shards(from.outage_silent()),
+                               shards(from.outage_lacking())};
+    for (const pb::OutageReport& one : from.outage_reports()) {
+      peer_batch.outage_reports.push_back(
+          {shard(one.shard()), one.query(), one.is_down(), one.is_excluded(),
+           std::chrono::milliseconds(one.loan_ms()), one.routes(), one.applied()});
     }
   }
 
@@ -309,6 +319,14 @@ class PeerBatchReader {
   [[nodiscard]] bool ok() const { return fields_.ok(); }
 
  private:
+  std::vector<ShardId> shards(const google::protobuf::RepeatedField<std::uint32_t>& numbers) {
+    std::vector<ShardId> all;
+    for (const std::uint32_t one : numbers) {
+      all.push_back(shard(one));
+    }
+    return all;
+  }
+
   ShardId shard(std::uint32_t value) {
     const auto shard = fields_.narrow<ShardId>(value);
     fields_.expect(check_.is_there(shard));
@@ -462,6 +480,7 @@ Result<PeerBatch, RecordError> decode_peer_batch(ByteView bytes, std::uint16_t s
   reader.read_answers(*from, peer_batch);
   reader.read_outlines(*from, peer_batch);
   reader.read_witnesses(*from, peer_batch);
+  reader.read_outages(*from, peer_batch);
   reader.read_groups(*from, peer_batch);
   reader.read_routes(*from->mutable_node_routes(), peer_batch.node_routes);
   reader.read_relayed(*from, peer_batch.relayed);

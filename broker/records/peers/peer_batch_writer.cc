@@ -305,6 +305,32 @@ void write_witnesses(pb::PeerBatch& to, const PeerBatch& peer_batch) {
   }
 }
 
+void write_outages(pb::PeerBatch& to, const PeerBatch& peer_batch) {
+  for (const Parked& parked : peer_batch.parked) {
+    pb::Parked& one = *to.add_parked();
+    one.set_from(parked.from.value());
+    one.set_to(parked.to.value());
+    one.set_last(parked.last.value());
+  }
+  to.set_outage_query(peer_batch.outage_query.number);
+  for (const ShardId shard : peer_batch.outage_query.silent) {
+    to.add_outage_silent(shard.value());
+  }
+  for (const ShardId shard : peer_batch.outage_query.lacking) {
+    to.add_outage_lacking(shard.value());
+  }
+  for (const OutageReport& report : peer_batch.outage_reports) {
+    pb::OutageReport& one = *to.add_outage_reports();
+    one.set_shard(report.shard.value());
+    one.set_query(report.query);
+    one.set_is_down(report.is_down);
+    one.set_is_excluded(report.is_excluded);
+    one.set_loan_ms(static_cast<std::uint32_t>(report.loan.count()));
+    one.set_routes(report.routes);
+    one.set_applied(report.applied);
+  }
+}
+
 void write_groups(pb::PeerBatch& to, const PeerBatch& peer_batch) {
   for (const GroupQuery& query : peer_batch.group_queries) {
     pb::GroupQuery& one = *to.add_group_queries();
@@ -421,6 +447,7 @@ Bytes encode(PeerBatch peer_batch, bool shares_messages) {
   write_questions(to, peer_batch);
   write_outlines(to, peer_batch);
   write_witnesses(to, peer_batch);
+  write_outages(to, peer_batch);
   write_groups(to, peer_batch);
   write_answers(to, peer_batch, shares_messages);
   if (peer_batch.note) {

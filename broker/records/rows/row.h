@@ -89,6 +89,7 @@ struct DueWillRow {
   std::uint32_t places = 0;
   bool by_password = false;  // No certificate has proven the user name.
   access::Grant grant = {};  // The will is judged under the grant of its connection.
+  std::optional<ShardId> receipt_from = {};  // The will waits for the shard of its topic (P-24).
   friend bool operator==(const DueWillRow&, const DueWillRow&) = default;
 };
 
@@ -165,6 +166,8 @@ struct SessionRow {
   std::uint64_t rejected = 0;
   std::uint64_t requeued = 0;
   Login login = {};
+  // The session ends with its first connection, and its routes say so (P-31).
+  bool has_clean_routes = false;
   friend bool operator==(const SessionRow&, const SessionRow&) = default;
 };
 
@@ -189,6 +192,7 @@ struct OutboxRow {
   ShardTime time;                      // The message's lifetime counts from this time.
   WillNumber will;                     // The will that the message comes from; 0 if there is none.
   std::optional<ShardId> origin = {};  // That exchange or will is in this other shard (P-24).
+  bool is_parked = false;  // It has counted as arrived, and names no exchange or will (P-30).
   friend bool operator==(const OutboxRow&, const OutboxRow&) = default;
 };
 

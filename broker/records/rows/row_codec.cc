@@ -223,6 +223,7 @@ Bytes encode(const SessionRow& row) {
   to.set_ended(row.ended);
   to.set_session_present(row.session_present);
   to.set_is_crowded(row.is_crowded);
+  to.set_has_clean_routes(row.has_clean_routes);
   to.set_retained_taken(row.retained_taken);
   to.set_asked_before(row.asked_before.value());
   to.set_is_name_ignored(row.is_name_ignored);
@@ -274,7 +275,8 @@ Result<SessionRow, RecordError> decode_session(ByteView bytes) {
       .is_crowded = from->is_crowded(),
       .live_topics = {},
       .retained_taken = from->retained_taken(),
-      .asked_before = QueueSequence(from->asked_before())};
+      .asked_before = QueueSequence(from->asked_before()),
+      .has_clean_routes = from->has_clean_routes()};
   for (pb::Former& former : *from->mutable_formers()) {
     row.formers.push_back({.epoch = Epoch(former.epoch()),
                            .attachment = Attachment(former.attachment()),
@@ -389,6 +391,9 @@ Bytes encode(const DueWillRow& row) {
   to.set_user_name(row.user_name);
   to.set_tenant(row.tenant.value());
   to.set_places(row.places);
+  if (row.receipt_from) {
+    to.set_receipt_from(row.receipt_from->value());
+  }
   to.set_by_password(row.by_password);
   write_grant(to, row.grant);
   return bytes_of(to);
@@ -399,6 +404,7 @@ Result<DueWillRow, RecordError> decode_due_will(ByteView bytes) {
   if (!from) {
     return fail(from.error());
   }
+  const ShardId receipt_from(static_cast<std::uint16_t>(from->receipt_from()));
   return DueWillRow{SessionNumber(from->session()),
                     std::move(*from->mutable_message()),
                     from_milliseconds(from->due_ms()),
@@ -407,7 +413,8 @@ Result<DueWillRow, RecordError> decode_due_will(ByteView bytes) {
                     TenantId(from->tenant()),
                     from->places(),
                     from->by_password(),
-                    access::Grant::decode(from->grant())};
+                    access::Grant::decode(from->grant()),
+                    from->has_receipt_from() ? std::optional(receipt_from) : std::nullopt};
 }
 
 Bytes encode(const OutboxRow& row) {
@@ -417,6 +424,7 @@ Bytes encode(const OutboxRow& row) {
   to.set_packet_id(row.packet_id.value());
   to.set_time_ms(to_milliseconds(row.time));
   to.set_will(row.will.value());
+  to.set_is_parked(row.is_parked);
   if (row.origin) {
     to.set_origin_shard(row.origin->value());
   }
@@ -434,7 +442,8 @@ Result<OutboxRow, RecordError> decode_outbox(ByteView bytes) {
                    mqtt::PacketId(static_cast<std::uint16_t>(from->packet_id())),
                    from_milliseconds(from->time_ms()),
                    WillNumber(from->will()),
-                   from->has_origin_shard() ? std::optional(origin) : std::nullopt};
+                   from->has_origin_shard() ? std::optional(origin) : std::nullopt,
+                   from->is_parked()};
 }
 
 Bytes encode(const Qos2Row& row) {

@@ -226,6 +226,15 @@ void Shard::operator()(const records::Qos2Release& release) {
 }
 
 void Shard::operator()(const records::OutboxDone& done) {
+  if (done.parks) {
+    rare_branch<"messages are parked for a lost shard">();
+    const auto to = std::get<ShardId>(done.destination);
+    entry_.tell(records::Parked{setup_.shard, to, std::min(done.sequence, outboxes_.last(to))});
+    std::ranges::for_each(outboxes_.park(done),
+                          [&](const auto& row) { itineraries_.arrived(row); });
+    std::ranges::for_each(wills_.left_to(to), [&](auto will) { will_arrived(will); });
+    return;
+  }
   for (const records::OutboxRow& row : outboxes_.done(done)) {
     itineraries_.arrived(row);
   }
@@ -268,7 +277,8 @@ void Shard::operator()(const records::WillFire& fire) {
   itineraries_.send(fire.destinations,
                     {.message = will->message, .time = counters_.time, .will = fire.will}, places);
   if (!planted(Mutant::kWillFiresTwice)) {
-    wills_.published(fire.will, places);
+    wills_.published(fire.will, places,
+                     fire.destinations.is_versioned ? fire.destinations.retained : std::nullopt);
     will_arrived(fire.will);
   }
 }

@@ -50,8 +50,8 @@ void tell_route(Effects& effects, const DurableSession& session, std::string_vie
     return options && brings_messages({std::string(filter), *options});
   };
   if (brings(before) != brings(after)) {
-    effects.events.emplace_back(
-        RouteChanged{session.row.tenant, std::string(filter), brings(after), session.number});
+    effects.events.emplace_back(RouteChanged{session.tenant_of_route(filter), std::string(filter),
+                                             brings(after), session.number});
     if (is_announced(session, filter)) {
       effects.events.emplace_back(RouteChanged{routing::full_queues_of(session.row.tenant),
                                                std::string(filter), brings(after)});
@@ -173,6 +173,11 @@ void Shard::connect(DurableSession& session, const records::Open& open) {
   // The client is back, so wills of this session that are not due yet are cancelled (MQTT-3.1.3-9).
   wills_.cancel(session.number, counters_.time);
   session.row.session_present = session.row.epoch != Epoch();  // A new session has no epoch.
+  if (!session.row.session_present) {
+    session.row.has_clean_routes =
+        entry_.is_level_4 && routing::is_of_clean(routing::toggle_clean(open.tenant)) &&
+        (open.expiry_interval_seconds == 0 || planted(Mutant::kAllRoutesAreClean));
+  }
   raise_epoch(session);
   session.row.user_name = open.user_name;
   session.row.is_counted = open.choices.is_counted;

@@ -12,6 +12,7 @@
 #include "broker/mqtt/text/connector_names.h"
 #include "broker/mqtt/text/gateway_names.h"
 #include "broker/records/rows/row.h"
+#include "broker/routing/route_table.h"
 #include "broker/routing/topic_index.h"
 #include "broker/session/subscription_list.h"
 #include "broker/shard/effects.h"
@@ -101,6 +102,12 @@ struct DurableSession {
     const auto found =
         mqtt::is_of_http_key(row.client_id) ? received_qos2.find(id) : received_qos2.end();
     return found != received_qos2.end() && found->second.waiting > 0;
+  }
+  // A group outlives its clean members, so their routes stay plain.
+  [[nodiscard]] TenantId tenant_of_route(std::string_view filter) const {
+    return row.has_clean_routes && !mqtt::TopicFilter::from_checked(filter).is_shared()
+               ? routing::toggle_clean(row.tenant)
+               : row.tenant;
   }
   [[nodiscard]] Owner owner() const { return {row.attachment, row.connection, number, row.epoch}; }
   [[nodiscard]] Fence fence_of(const records::Former& former) const {

@@ -47,9 +47,29 @@ std::vector<OutboxRow> Outboxes::done(const records::OutboxDone& done) {
       origins_.erase(origins_.find(origin_of(box.rows.front())));
     }
     bytes_ -= box.rows.front().message.size();
+    parked_bytes_ -= box.rows.front().is_parked ? box.rows.front().message.size() : 0;
     rows.push_back(std::move(box.rows.front()));
     box.rows.pop_front();
     box.first = records::after(box.first);
+  }
+  return rows;
+}
+
+std::vector<OutboxRow> Outboxes::park(const records::OutboxDone& done) {
+  std::vector<OutboxRow> rows;
+  while (is_awaited(done.destination, std::min(done.sequence, last(done.destination)))) {
+    Box& box = boxes_.at(done.destination);
+    box.parked = std::max(box.first, records::after(box.parked));
+    OutboxRow& row = box.rows[box.parked.value() - box.first.value()];
+    if (row.origin) {
+      origins_.erase(origins_.find(origin_of(row)));
+    }
+    parked_bytes_ += row.message.size();
+    rows.push_back(std::exchange(
+        row, {.message = std::exchange(row.message, {}), .time = row.time, .is_parked = true}));
+    if (box.parked <= box.written) {
+      writer_.put(Table::kShard, keys_.outbox(done.destination, box.parked), records::encode(row));
+    }
   }
   return rows;
 }
@@ -92,6 +112,10 @@ void Outboxes::load() {
                      Box& box = boxes_[records::destination_of(key)];
                      if (box.rows.empty()) {
                        box.first = records::outbox_sequence_of(key);
+                     }
+                     if (row.is_parked) {
+                       box.parked = records::outbox_sequence_of(key);
+                       parked_bytes_ += row.message.size();
                      }
                      if (row.origin) {
                        origins_.insert(origin_of(row));

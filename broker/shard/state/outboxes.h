@@ -49,6 +49,19 @@ class Outboxes {
   // Removes and returns the rows up to `done.sequence`, which the destination has acknowledged.
   [[nodiscard]] std::vector<records::OutboxRow> done(const records::OutboxDone& done);
 
+  // Keeps the rows up to `done.sequence` as parked (P-30). Returns those that were not yet, as they
+  // were but without their messages.
+  [[nodiscard]] std::vector<records::OutboxRow> park(const records::OutboxDone& done);
+  // Returns 0, or a sequence up to which all messages are parked or gone.
+  [[nodiscard]] records::LaneSequence last_parked(const records::Destination& destination) const {
+    const auto found = boxes_.find(destination);
+    return found == boxes_.end() ? records::LaneSequence() : found->second.parked;
+  }
+  // Works as `waits`, but parked messages do not count.
+  [[nodiscard]] bool is_awaited(const records::Destination& destination,
+                                records::LaneSequence until) const {
+    return waits(destination, until) && last_parked(destination) < until;
+  }
   // Removes the position of a destination for which nothing waits.
   void forget(const records::Destination& destination);
   // Visits the messages that have to be sent or resent, in order.
@@ -80,12 +93,14 @@ class Outboxes {
   [[nodiscard]] bool wait_for_shards() const;
   // Returns the total size of the waiting messages.
   [[nodiscard]] std::size_t bytes() const { return bytes_; }
+  [[nodiscard]] std::size_t parked_bytes() const { return parked_bytes_; }
 
  private:
   struct Box {
     records::LaneSequence first{1};  // Sequence of the first row; the others follow without gaps.
     std::deque<records::OutboxRow> rows;
     records::LaneSequence written;  // The last sequence at the last flush.
+    records::LaneSequence parked;
   };
 
   const records::Keys& keys_;
@@ -95,6 +110,7 @@ class Outboxes {
   std::map<records::Destination, Box> boxes_;
   std::multiset<records::Origin> origins_;  // One for each row that has an origin.
   std::size_t bytes_ = 0;
+  std::size_t parked_bytes_ = 0;
   std::size_t unwritten_bytes_ = 0;
 };
 

@@ -38,6 +38,9 @@ std::size_t Wills::bytes_of(const DueWillRow& will) {
 void Wills::insert(WillNumber number, DueWillRow will) {
   bytes_ += bytes_of(will);
   grants_.hold(will.grant);
+  if (will.receipt_from) {
+    by_receipt_.emplace(*will.receipt_from, number);
+  }
   if (will.places == 0) {
     waiting_.emplace(will.due, number);
   }
@@ -54,6 +57,7 @@ void Wills::forget(WillNumber number) {
   bytes_ -= bytes_of(found->second);
   grants_.release(found->second.grant);
   waiting_.erase({found->second.due, number});
+  by_receipt_.erase({found->second.receipt_from.value_or(ShardId()), number});
   letter_bytes_ -= letter_cost(found->second);
   if (by_session_.erase({found->second.session, number}) > 0) {
     clients_.erase(clients_.find(client_of(found->second)));
@@ -119,7 +123,8 @@ const DueWillRow* Wills::to_publish(WillNumber number, ShardTime now) const {
   return will != nullptr && will->due <= now && will->places == 0 ? will : nullptr;
 }
 
-void Wills::published(WillNumber number, std::uint32_t places) {
+void Wills::published(WillNumber number, std::uint32_t places,
+                      std::optional<ShardId> receipt_from) {
   DueWillRow& will = wills_.at(number);
   bytes_ -= will.message.size();
   letter_bytes_ -= letter_cost(will);
@@ -127,6 +132,10 @@ void Wills::published(WillNumber number, std::uint32_t places) {
   letter_bytes_ += letter_cost(will);
   payloads_.remove(Table::kShard, keys_.due_will(number));
   will.places = places;
+  will.receipt_from = receipt_from;
+  if (receipt_from) {
+    by_receipt_.emplace(*receipt_from, number);
+  }
   waiting_.erase({will.due, number});  // A restart puts a due will into `waiting_` again.
   save(number, will);
 }
@@ -143,6 +152,17 @@ std::optional<DueWillRow> Wills::arrived(WillNumber number) {
   DueWillRow will = found->second;
   forget(number);
   return will;
+}
+
+std::vector<WillNumber> Wills::left_to(ShardId shard) const {
+  std::vector<WillNumber> numbers;
+  for (auto at = by_receipt_.lower_bound({shard, {}});
+       at != by_receipt_.end() && at->first == shard; ++at) {
+    if (wills_.at(at->second).places == 1) {
+      numbers.push_back(at->second);
+    }
+  }
+  return numbers;
 }
 
 bool Wills::has_any_of(TenantId tenant, const std::string& client_id) const {

@@ -42,7 +42,14 @@ class Wills {
   [[nodiscard]] const records::DueWillRow* to_publish(records::WillNumber number,
                                                       records::ShardTime now) const;
   // Notes that the will is published and in transit to `places` destinations.
-  void published(records::WillNumber number, std::uint32_t places);
+  void published(records::WillNumber number, std::uint32_t places,
+                 std::optional<ShardId> receipt_from = {});
+  [[nodiscard]] bool await_receipts_of(ShardId shard) const {
+    const auto first = by_receipt_.lower_bound({shard, {}});
+    return first != by_receipt_.end() && first->first == shard;
+  }
+  // Returns the wills that wait for a receipt of this shard, and for nothing else.
+  [[nodiscard]] std::vector<records::WillNumber> left_to(ShardId shard) const;
   // Notes that one destination has the will. After the last one, removes the will and returns it.
   std::optional<records::DueWillRow> arrived(records::WillNumber number);
   // Says whether this client has any wills here. If it is connected, they are due or in transit.
@@ -97,6 +104,7 @@ class Wills {
   HeldGrants grants_;
   std::set<std::pair<records::SessionNumber, records::WillNumber>> by_session_;
   std::multiset<Client> clients_;
+  std::set<std::pair<ShardId, records::WillNumber>> by_receipt_;
   std::set<std::pair<records::ShardTime, records::WillNumber>> waiting_;  // Wills not due yet.
 };
 

@@ -60,10 +60,13 @@ class Lane {
 
   // A suspended lane has nothing to send.
   void set_suspended(bool is_suspended) { is_suspended_ = is_suspended; }
+  void set_held(bool is_held) { is_held_ = is_held; }  // Likewise, for a leader on this node.
   [[nodiscard]] bool is_suspended() const { return is_suspended_; }
   [[nodiscard]] bool holds_back() const { return is_suspended_ && sent_ < waiting_.size(); }
 
-  [[nodiscard]] bool has_unsent() const { return !is_suspended_ && sent_ < waiting_.size(); }
+  [[nodiscard]] bool has_unsent() const {
+    return !is_suspended_ && !is_held_ && sent_ < waiting_.size();
+  }
   // Returns the sequence number that the next message gets.
   [[nodiscard]] records::LaneSequence end() const {
     return records::after(first_, waiting_.size());
@@ -107,6 +110,7 @@ class Lane {
   NodeId node_;  // It is 0 until there is a cutoff.
   records::CutoffTable cutoffs_;
   bool is_suspended_ = false;
+  bool is_held_ = false;
   int denials_ = 0;  // Reports of missing messages since the shard last took one.
 };
 

@@ -39,6 +39,7 @@ class ShardClient {
   [[nodiscard]] Lane& lane() { return lane_; }
   [[nodiscard]] const Lane& lane() const { return lane_; }
   [[nodiscard]] bool refuses_publishes() const { return is_down_ || lane_.is_lost(); }
+  [[nodiscard]] bool is_down() const { return is_down_; }
 
   // Sets the current leader, which may be this node. Empty means that no leader is known.
   void serve(std::optional<NodeId> leader, Answers& answers);

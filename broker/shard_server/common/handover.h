@@ -39,7 +39,8 @@ struct Handover {
   std::vector<records::LaneBatch> batches;      // From outboxes to other shards.
   std::vector<records::LaneStatus> statuses;    // To the outboxes of other shards.
   records::Cutoffs cutoffs;                     // Applied entries have raised these.
-  records::Answers late;                        // Only a planted bug uses it.
+  std::vector<records::Parked> parked;
+  records::Answers late;  // Only a planted bug uses it.
 };
 
 }  // namespace godwit::shard_server

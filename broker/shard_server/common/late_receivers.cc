@@ -29,7 +29,7 @@ void LateReceivers::add_to(records::PublishBatch& batch, NodeId self, Instant no
 }
 
 Bytes LateReceivers::extend(const records::MessageRecord& message, NodeId self, Instant now) const {
-  const auto shard_count = static_cast<std::uint16_t>(leased_until_.size());
+  const auto shard_count = static_cast<std::uint16_t>(leases_.size());
   auto itinerary =
       message.itinerary.empty() ? std::nullopt : records::itinerary_of(message, shard_count);
   // A message that has expired on its way is for groups only.
@@ -38,8 +38,12 @@ Bytes LateReceivers::extend(const records::MessageRecord& message, NodeId self, 
   }
   std::vector<routing::Destination> found;
   table_->lookup(ThreadIndex(0), message.tenant, message.topic, found);
+  std::erase_if(found, [&](const routing::Destination& one) {
+    return one.kind == routing::Destination::Kind::kShard &&
+           leases_.at(one.shard().value()).skips(one.is_clean(), now);
+  });
   for (std::uint16_t shard = 0; shard < shard_count; ++shard) {
-    if (now >= leased_until_[shard] && !planted(Mutant::kAddsByOldRoutes)) {
+    if (now >= leases_[shard].knows_routes_until && !planted(Mutant::kAddsByOldRoutes)) {
       found.push_back(routing::Destination::of(ShardId(shard)));  // P-1
     }
   }
@@ -58,7 +62,7 @@ Bytes LateReceivers::extend(const records::MessageRecord& message, NodeId self, 
   }
   for (const routing::Destination& one : found) {
     if (one.kind == kShard && !is_at_qos0) {
-      add(to.shards, ShardId(static_cast<std::uint16_t>(one.number)));
+      add(to.shards, one.shard());
     } else if (one.kind == kNode || (one.kind == kNodeAtQos0 && is_at_qos0)) {
       add(to.nodes, NodeId(one.number));
     }

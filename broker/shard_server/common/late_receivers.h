@@ -15,14 +15,12 @@ namespace godwit::shard_server {
 
 class LateReceivers {
  public:
-  explicit LateReceivers(std::uint16_t shard_count) : leased_until_(shard_count, Instant::min()) {}
+  explicit LateReceivers(std::uint16_t shard_count) : leases_(shard_count) {}
 
   // The first front runs on this thread, so its reader is used. The table outlives the last turn.
   void use(const routing::ProcessRoutes& table) { table_ = &table; }
   // Takes a lease when the table has the routes that it covers.
-  void hear(const records::LeaseState& lease) {
-    leased_until_.at(lease.shard.value()) = lease.knows_routes_until;
-  }
+  void hear(const records::LeaseState& lease) { leases_.at(lease.shard.value()) = lease; }
 
   void add_to(records::PublishBatch& batch, NodeId self, Instant now) const;
 
@@ -31,7 +29,7 @@ class LateReceivers {
   [[nodiscard]] Bytes extend(const records::MessageRecord& message, NodeId self, Instant now) const;
 
   const routing::ProcessRoutes* table_ = nullptr;
-  std::vector<Instant> leased_until_;  // By shard.
+  std::vector<records::LeaseState> leases_;  // By shard.
 };
 
 }  // namespace godwit::shard_server

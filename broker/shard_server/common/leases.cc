@@ -149,6 +149,7 @@ void Leases::lease_routes(Held& held, Instant until) {
 
 void Leases::vouched(ShardId shard, Instant until) {
   Held& its = held(shard);
+  its.vouched_until = until;
   raise(its, its.lease.knows_routes_until, until);
 }
 

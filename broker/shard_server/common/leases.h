@@ -79,6 +79,20 @@ class Leases {
 
   // Lets the fronts rely on the shard's routes for longer, because witnesses vouch for them.
   void vouched(ShardId shard, Instant until);
+  // Does the same, because another node lends its own right (P-32).
+  void borrowed(ShardId shard, Instant until) {
+    Held& its = held(shard);
+    raise(its, its.lease.knows_routes_until, until);
+  }
+  [[nodiscard]] Instant vouched_until(ShardId shard) { return held(shard).vouched_until; }
+  [[nodiscard]] const records::LeaseState& state(ShardId shard) { return held(shard).lease; }
+  // Sets one of the fields that no leader grants.
+  template <class Value>
+  void change(ShardId shard, Value records::LeaseState::*field, Value value) {
+    if (Held& its = held(shard); std::exchange(its.lease.*field, value) != value) {
+      its.is_news = has_news_ = true;
+    }
+  }
 
   // A process that abstains ends its leases on sessions and takes no new ones, so it serves nobody.
   void abstain(bool abstains, Instant now);
@@ -117,8 +131,9 @@ class Leases {
     // Each granted lease on routes becomes valid when this node has applied the given entry.
     std::vector<std::pair<raft::LogIndex, Instant>> routes;
     Instant routes_leased_until = Instant::min();  // Without what witnesses have added.
-    records::Attachment attachment;                // Sessions were opened under this one.
-    bool is_running = false;  // The lease was granted, and its end is not noted yet.
+    Instant vouched_until = Instant::min();
+    records::Attachment attachment;  // Sessions were opened under this one.
+    bool is_running = false;         // The lease was granted, and its end is not noted yet.
     bool is_news = false;
     Instant lost_at = Instant::min();  // The last lease that was lost was fresh until then.
   };

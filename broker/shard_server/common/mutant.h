@@ -112,7 +112,15 @@ enum class Mutant : std::uint32_t {
   kGivesUpSilently = 713,      // A lane gives publishes up, and their shard may still take them.
   kNoLateReceivers = 716,  // Only the publisher's front chooses the receivers of a RETAIN message.
   kAddsByOldRoutes = 717,  // The topic's leader relies on routes without a lease.
-  kReadsBeforeCopies = 718,  // A read does not wait for earlier entries and live copies.
+  kReadsBeforeCopies = 718,      // A read does not wait for earlier entries and live copies.
+  kOvertakesParked = 726,        // A shard that returns takes new messages before parked ones.
+  kParksNothing = 727,           // Wills and exchanges wait for a lost shard.
+  kSkippedStaysConnected = 728,  // A clean session goes on after publishes have left it out.
+  kLendsAndConfirms = 729,       // A node confirms new routes while others rely on its old ones.
+  kBorrowsWithOldRoutes = 730,   // A node takes a loan although it lacks the lender's routes.
+  kLeasesWaitForPayloads = 731,  // A renewal waits behind a large payload.
+  kRevokesBeforeSync = 732,      // A witness that restarts may have forgotten a revocation.
+  kWitnessForgets = 733,         // A witness that restarts vouches for nobody.
 };
 
 }  // namespace godwit::shard_server

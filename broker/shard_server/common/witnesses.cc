@@ -30,20 +30,57 @@ void Witness::revoke(NodeId leader, const records::Revocation& revocation) {
     asker->second.epochs.at(revocation.shard.value()) = ++last_epoch_;
     vouched = asker->second.vouched.at(revocation.shard.value());
   }
-  revoking_[{leader, revocation.shard, revocation.node}] = {revocation.number,
-                                                            vouched + with_margin(kLeaseFreshMax)};
+  revoking_[{leader, revocation.shard, revocation.node}] = {
+      revocation.number, vouched + with_margin(kLeaseFreshMax), last_epoch_};
 }
 
 std::vector<std::pair<NodeId, records::Revocation>> Witness::take_done(Instant now) {
   std::vector<std::pair<NodeId, records::Revocation>> done;
   std::erase_if(revoking_, [&](const auto& one) {
     const auto& [leader, shard, node] = one.first;
-    if (now >= one.second.done) {
+    const bool is_done = now >= one.second.done && (!stores_ || synced_ >= one.second.epoch ||
+                                                    planted(Mutant::kRevokesBeforeSync));
+    if (is_done) {
       done.emplace_back(leader, records::Revocation{shard, node, one.second.number, true});
     }
-    return now >= one.second.done;
+    return is_done;
   });
   return done;
+}
+
+void Witness::load(ByteView bytes) {
+  BigEndianReader reader(bytes.subspan(std::min<std::size_t>(bytes.size(), 8)));
+  while (reader.left() >= 8 * (shard_count_ + 1) && !planted(Mutant::kWitnessForgets)) {
+    Asker& asker =
+        askers_[NodeId(reader.number(8))] = {{}, std::vector(shard_count_, started_), started_};
+    while (asker.epochs.size() < shard_count_) {
+      asker.epochs.push_back(reader.number(8));
+    }
+  }
+}
+
+// An edge node borrows its right after a restart of this one, so only storage nodes are stored.
+std::optional<Bytes> Witness::take_unstored() {
+  constexpr std::size_t kBytesMax = std::size_t{512} << 10U;
+  stores_ = true;
+  if (std::exchange(encoded_, last_epoch_) == last_epoch_) {
+    return std::nullopt;
+  }
+  Bytes bytes;
+  put_big_endian(bytes, last_epoch_, 8);
+  for (const auto& [node, asker] : askers_) {
+    if (!is_edge(node) && bytes.size() < kBytesMax) {
+      put_big_endian(bytes, node.value(), 8);
+      std::ranges::for_each(asker.epochs, [&](auto epoch) { put_big_endian(bytes, epoch, 8); });
+    }
+  }
+  return bytes;
+}
+
+void Witness::synced(ByteView bytes) {
+  if (const std::uint64_t epoch = BigEndianReader(bytes).number(8); epoch <= last_epoch_) {
+    synced_ = std::max(synced_, epoch);
+  }
 }
 
 void Witness::meet(NodeId leader) {
@@ -70,7 +107,7 @@ std::span<const ShardId> Vouches::hear(NodeId witness, const records::LaneId& pr
     return {};
   }
   Heard& its = heard_[witness];
-  if (its.shards.empty() || its.process != process) {
+  if (its.shards.empty() || (its.process != process && reply.epochs.front() < kUniqueEpochs)) {
     its = {process, std::vector<Vouch>(shard_count_)};
   }
   for (std::size_t shard = 0; shard < shard_count_; ++shard) {

@@ -8,7 +8,8 @@
 //   node ── query ───────► witness ◄── revocation ── leader, for which a SUBSCRIBE waits
 //   node ◄── epochs ────── witness ─── done ───────► leader, when its last vouch has expired
 //
-// Epochs are only in memory. A witness that starts again counts as one that has raised them all.
+// From feature level 4 on, a revocation is done only when the epochs are on disk. Below it, a
+// witness that starts again counts as one that has raised them all.
 //
 // The shard server has one `Witness` and one `Vouches`, and uses them on its thread. Pure.
 #pragma once
@@ -23,12 +24,26 @@
 
 namespace godwit::shard_server {
 
+// Release 0.3.0 counts the epochs of each process from 1. Those from here on are unique.
+inline constexpr std::uint64_t kUniqueEpochs = std::uint64_t{1} << 56U;
+
 // A Witness keeps the route epochs of all nodes that ask it, its own node included.
 class Witness {
  public:
   // An earlier process of this node may have vouched until `started`.
-  Witness(std::size_t shard_count, Instant started)
-      : shard_count_(shard_count), started_(started) {}
+  // No other process may use the epochs after `last_epoch`.
+  Witness(std::size_t shard_count, Instant started, std::uint64_t last_epoch = 0)
+      : shard_count_(shard_count),
+        started_(started),
+        last_epoch_(last_epoch),
+        encoded_(last_epoch),
+        synced_(last_epoch) {}
+
+  // Takes what an earlier process has stored. Call it before anything else.
+  void load(ByteView bytes);
+  // Returns the epochs if they have changed. From the first call on, revocations wait for `synced`.
+  [[nodiscard]] std::optional<Bytes> take_unstored();
+  void synced(ByteView bytes);
 
   [[nodiscard]] records::WitnessReply answer(NodeId node, const records::WitnessQuery& query,
                                              Instant now);
@@ -47,11 +62,15 @@ class Witness {
   struct Revoking {
     std::uint64_t number = 0;
     Instant done;
+    std::uint64_t epoch = 0;  // This one has to be on disk.
   };
 
   const std::size_t shard_count_;
   const Instant started_;
-  std::uint64_t last_epoch_ = 0;
+  std::uint64_t last_epoch_;
+  std::uint64_t encoded_;  // These two are values of `last_epoch_`.
+  std::uint64_t synced_;
+  bool stores_ = false;
   std::map<NodeId, Asker> askers_;
   std::map<std::tuple<NodeId, ShardId, NodeId>, Revoking> revoking_;  // By leader, shard and node.
 };

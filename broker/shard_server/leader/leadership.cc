@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/telemetry/rare_branch.h"
 #include "broker/records/commands/command_codec.h"
 #include "broker/shard_server/common/command_size.h"
 #include "broker/shard_server/leader/slices.h"
@@ -25,6 +26,11 @@ Leadership::Leadership(const Needs& needs, raft::LogIndex last, Instant now)
   std::uint64_t from_the_start = 0;
   for (const records::Cutoff& cutoff : shard().lanes().cutoffs().take_news(from_the_start)) {
     needs.cutoffs.raise(cutoff);
+  }
+  for (const auto& [to, newest] : shard().outboxes().lasts()) {
+    if (const auto parked = shard().outboxes().last_parked(to); parked != records::LaneSequence()) {
+      needs.parked.raise({shard().id(), std::get<ShardId>(to), parked});
+    }
   }
   if (needs.rules.policy) {
     guard_.set_policy(*needs.rules.policy);
@@ -142,7 +148,8 @@ void Leadership::take(Request request, NodeId asker, bool is_asked_again, Answer
 bool Leadership::is_full_for(const records::Command& command, std::size_t bytes) const {
   return proposals_.is_full_for(bytes) ||
          (std::holds_alternative<records::Qos2Receive>(command) &&
-          shard().outboxes().bytes() > needs_.limits.outbox_bytes_max);
+          shard().outboxes().bytes() - shard().outboxes().parked_bytes() >
+              needs_.limits.outbox_bytes_max);
 }
 
 void Leadership::admit(const std::function<bool(NodeId)>& is_reached, bool has_lease, Instant now,
@@ -167,6 +174,9 @@ void Leadership::admit(const std::function<bool(NodeId)>& is_reached, bool has_l
 std::optional<raft::Payload> Leadership::next_entry(Instant now) {
   if (proposals_.entries_in_flight() >= needs_.limits.entries_in_flight_max) {
     return std::nullopt;
+  }
+  if (parked_taken_ != needs_.parked.raises()) {
+    await_parked();
   }
   shard::Sessions& sessions = shard().sessions();
   const bool slices = needs_.identity.has(Feature::kSlices);
@@ -197,6 +207,27 @@ std::optional<raft::Payload> Leadership::next_entry(Instant now) {
 bool Leadership::is_due(Instant now) const {
   const auto due = shard().next_deadline();
   return due && *due <= needs_.replica.clock().at(now);
+}
+
+void Leadership::await_parked() {
+  proposals_.release_batches();
+  const records::ParkedTable::Sources* sources = needs_.parked.find(shard().id());
+  const auto has_arrived = [&](const auto& one) {
+    return shard().lanes().last(records::lane_of(one.first)).value_or(records::LaneSequence()) >=
+           one.second.last;
+  };
+  if (sources == nullptr || std::ranges::all_of(*sources, has_arrived) ||
+      planted(Mutant::kOvertakesParked)) {
+    parked_taken_ = needs_.parked.raises();
+    return;
+  }
+  rare_branch<"a shard waits for parked messages">();
+  proposals_.hold_batches([&](const records::PublishBatch& batch) {
+    const auto its = records::is_shard_lane(batch.lane)
+                         ? sources->find(records::shard_of(batch.lane))
+                         : sources->end();
+    return its == sources->end() || batch.first > its->second.last;
+  });
 }
 
 void Leadership::complete(records::Entry& entry, Instant now) {

@@ -31,6 +31,7 @@ class Leadership {
     const ShardReplica& replica;
     Lane& lane;                     // The lane from this process to the shard.
     records::CutoffTable& cutoffs;  // All that this process knows.
+    records::ParkedTable& parked;
   };
   // `last` is the last index of the log.
   Leadership(const Needs& needs, raft::LogIndex last, Instant now);
@@ -119,6 +120,8 @@ class Leadership {
   // Returns true if too much waits already to accept this command.
   [[nodiscard]] bool is_full_for(const records::Command& command, std::size_t bytes) const;
   [[nodiscard]] bool is_due(Instant now) const;
+  // Lets no newer message into the log while other shards have parked ones for this (P-30).
+  void await_parked();
   // Fills in the fields that only the leader knows.
   void complete(records::Entry& entry, Instant now);
 
@@ -127,6 +130,7 @@ class Leadership {
   const Instant since_;
   records::Attachment attachment_;
   std::uint64_t cutoffs_logged_ = 0;  // A cursor in the table of the process.
+  std::uint64_t parked_taken_ = 0;    // All had arrived at this value of ParkedTable::raises.
   bool knows_clients_;
   std::vector<Early> early_;  // Opens that arrived before this leader knew the clients.
   AttachedProcesses processes_;

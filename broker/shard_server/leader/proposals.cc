@@ -52,6 +52,27 @@ void Proposals::add(records::Command command, PendingRequest request) {
   waiting_.push_back({std::move(command), std::move(request), lane_end});
 }
 
+void Proposals::hold_batches(const std::function<bool(const records::PublishBatch&)>& is_held) {
+  lane_.set_held(true);
+  patient_ = 0;
+  for (Waiting& one : std::exchange(waiting_, {})) {
+    const auto* batch = std::get_if<records::PublishBatch>(&one.command);
+    if (batch != nullptr && !one.is_cut && is_held(*batch)) {
+      held_.push_back(std::move(one));
+    } else {
+      waiting_.push_back(std::move(one));
+    }
+  }
+}
+
+void Proposals::release_batches() {
+  lane_.set_held(false);
+  patient_ = 0;
+  std::ranges::move(held_,
+                    std::inserter(waiting_, std::ranges::find(waiting_, false, &Waiting::is_cut)));
+  held_.clear();
+}
+
 Instant Proposals::due(shard::Sessions& sessions, Instant now) {
   if (lane_.has_unsent() || waiting_.size() > kPatientMax) {
     return now;
@@ -67,6 +88,9 @@ Instant Proposals::due(shard::Sessions& sessions, Instant now) {
 
 void Proposals::add_refs(records::PayloadRefs& refs) const {
   for (const Waiting& one : waiting_) {
+    records::add_refs(one.command, refs);
+  }
+  for (const Waiting& one : held_) {
     records::add_refs(one.command, refs);
   }
 }
@@ -176,6 +200,7 @@ void Proposals::abandon(Answers& answers) {
   for (const Waiting& one : waiting_) {
     one.request.abandon(answers);
   }
+  lane_.set_held(false);
   lane_.rewind();
 }
 

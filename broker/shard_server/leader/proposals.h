@@ -36,6 +36,9 @@ class Proposals {
     add(std::move(command));
     waiting_.back().fills_entry = true;
   }
+  // Sets this process's lane and these of the waiting lane batches aside, until `release_batches`.
+  void hold_batches(const std::function<bool(const records::PublishBatch&)>& is_held);
+  void release_batches();
   // Returns when the waiting commands need an entry: at once, unless all are acknowledgements that
   // nothing waits for. Returns kNever if no command waits.
   [[nodiscard]] Instant due(shard::Sessions& sessions, Instant now);
@@ -93,6 +96,7 @@ class Proposals {
   const ServerLimits& limits_;
   Lane& lane_;
   std::deque<Waiting> waiting_;
+  std::vector<Waiting> held_;
   std::size_t waiting_bytes_ = 0;
   std::size_t patient_ = 0;  // So many commands at the front of `waiting_` have time.
   Instant acks_due_ = kNever;

@@ -108,7 +108,7 @@ bool Replies::is_under_way(const Goal::Arrival& arrival) const {
   return std::ranges::any_of(arrival.last, [&](const records::OutboxDone& last) {
     const auto taken = taken_.find(last.destination);
     return (taken == taken_.end() || taken->second < last.sequence) &&
-           replica_.shard().outboxes().waits(last.destination, last.sequence);
+           replica_.shard().outboxes().is_awaited(last.destination, last.sequence);
   });
 }
 
@@ -204,7 +204,7 @@ bool Replies::all_know(raft::LogIndex routes, Instant now) const {
 bool Replies::all_know(const Subscribed& one, Instant now) const {
   return all_know(one.routes, now) &&
          std::ranges::none_of(one.news, [&](const shard::OutboxAdded& news) {
-           return replica_.shard().outboxes().find(news.destination, news.sequence) != nullptr;
+           return replica_.shard().outboxes().is_awaited(news.destination, news.sequence);
          });
 }
 

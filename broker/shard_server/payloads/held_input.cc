@@ -5,6 +5,7 @@
 #include "broker/records/commands/command_codec.h"
 #include "broker/records/message_record.h"
 #include "broker/shard_server/common/mutant.h"
+#include "broker/shard_server/peers/batch_pieces.h"
 
 namespace godwit::shard_server {
 namespace {
@@ -95,6 +96,23 @@ bool HeldInput::holds(ChunkTaken taken, PayloadRefs refs, Instant now) {
   return !planted(Mutant::kSnapshotWithoutPayload) &&
          hold({taken.from, Transfers::Need::kSnapshot, taken.snapshot.value()}, taken,
               std::move(refs), now);
+}
+
+records::PeerBatch HeldInput::take_leases_of(NodeId from) {
+  std::deque<Held>& held = lines_.at({from, Transfers::Need::kPeerBatch});
+  auto& last = std::get<records::PeerBatch>(held.back().input);
+  records::PeerBatch urgent = take_leases(last);
+  const auto changes_attachment = [](const Held& one) {
+    const auto& earlier = std::get<records::PeerBatch>(one.input);
+    return !earlier.attach_replies.empty() ||
+           std::ranges::count(earlier.leases, records::Attachment(), &records::Lease::attachment) >
+               0;
+  };
+  if (!urgent.leases.empty() && std::ranges::any_of(held, changes_attachment)) {
+    last.leases = std::exchange(urgent.leases, {});
+  }
+  urgent.from = last.from;
+  return urgent;
 }
 
 void HeldInput::forget(const Held& held) {

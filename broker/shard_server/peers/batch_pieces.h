@@ -21,4 +21,9 @@ namespace godwit::shard_server {
 void cut(records::PeerBatch peer_batch, std::size_t bytes_max,
          std::deque<records::PeerBatch>& pieces);
 
+// Takes the leases out of a draft. They do not wait with the rest of it, because clients depend on
+// them. But only a lease that extends an attachment may overtake: a stale Opened may follow the end
+// of an attachment, and the reader refuses that Opened only while it has no lease (P-7).
+[[nodiscard]] records::PeerBatch take_leases(records::PeerBatch& draft);
+
 }  // namespace godwit::shard_server

@@ -28,6 +28,14 @@ class Delay {
     return way - std::min(before_, quickest_);
   }
 
+  // Notes that a batch has taken at most `most`. If it seems older, the sender's clock has paused.
+  void bound(std::chrono::milliseconds written, Duration most, Instant now) {
+    const auto least =
+        std::chrono::floor<std::chrono::milliseconds>((now - most).time_since_epoch()) - written;
+    quickest_ = std::max(quickest_, least);
+    before_ = std::max(before_, least);
+  }
+
  private:
   static constexpr Duration kMemory = std::chrono::seconds(30);
 

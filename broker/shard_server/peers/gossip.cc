@@ -108,14 +108,20 @@ std::set<Gossip::Voters> Gossip::voters() const {
 }
 
 bool Gossip::is_full(Instant now) const {
+  return std::ranges::any_of(voters(), [&](const Voters& some) { return are_full(some, now); });
+}
+
+bool Gossip::is_all_full(Instant now) const {
+  return std::ranges::all_of(voters(), [&](const Voters& some) { return are_full(some, now); });
+}
+
+bool Gossip::are_full(const Voters& some, Instant now) const {
   const auto lacks_space = [&](NodeId node) {
     return is_there(node, now) && members_.at(node).status.lacks_space;
   };
   const auto has_space = [&](NodeId node) { return is_there(node, now) && !lacks_space(node); };
-  return std::ranges::any_of(voters(), [&](const Voters& some) {
-    return std::ranges::any_of(some, lacks_space) &&
-           2 * std::ranges::count_if(some, has_space) <= std::ssize(some);
-  });
+  return std::ranges::any_of(some, lacks_space) &&
+         2 * std::ranges::count_if(some, has_space) <= std::ssize(some);
 }
 
 bool Gossip::others_have_space(Instant now) const {

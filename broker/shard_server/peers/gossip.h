@@ -61,6 +61,9 @@ class Gossip {
   // Returns whether some voters of a group lack disk space and the rest are not a majority that
   // could store published messages (P-6).
   [[nodiscard]] bool is_full(Instant now) const;
+  // These ask the same of every group, and of one.
+  [[nodiscard]] bool is_all_full(Instant now) const;
+  [[nodiscard]] bool are_full(const Voters& some, Instant now) const;
   // Returns whether the other running nodes with disk space are a majority of every group.
   [[nodiscard]] bool others_have_space(Instant now) const;
   // Returns whether the voters for which `counts` holds are a majority of every group.

@@ -11,30 +11,6 @@ namespace godwit::shard_server {
 
 using records::PeerBatch;
 
-namespace {
-
-// Takes the leases out of a draft. They do not wait with the rest of it, because clients depend on
-// them. But only a lease that extends an attachment may overtake: a stale Opened may follow the end
-// of an attachment, and the reader refuses that Opened only while it has no lease (P-7).
-PeerBatch take_leases(PeerBatch& draft) {
-  PeerBatch urgent{.lease_request = std::exchange(draft.lease_request, 0),
-                   .lease_length = std::exchange(draft.lease_length, {}),
-                   .lease_fresh_length = std::exchange(draft.lease_fresh_length, {}),
-                   .statuses = std::exchange(draft.statuses, {}),
-                   .witness_query = std::exchange(draft.witness_query, {}),
-                   .witness_reply = std::exchange(draft.witness_reply, {})};
-  const bool all_prolong = draft.attach_replies.empty() &&
-                           std::ranges::none_of(draft.leases, [](const records::Lease& lease) {
-                             return lease.attachment == records::Attachment();
-                           });
-  if (all_prolong) {
-    urgent.leases = std::exchange(draft.leases, {});
-  }
-  return urgent;
-}
-
-}  // namespace
-
 std::vector<NodeId> PeerSessions::partners() const {
   std::vector<NodeId> nodes;
   for (const auto& [node, partner] : partners_) {
@@ -59,12 +35,22 @@ bool PeerSessions::is_open(NodeId node) const {
   return found != partners_.end() && found->second.is_heard;
 }
 
+bool PeerSessions::is_current(NodeId from, const PeerBatch& peer_batch) const {
+  if (!is_open(from)) {
+    return false;
+  }
+  const Partner& partner = partners_.at(from);
+  return !partner.is_over && peer_batch.from == partner.process &&
+         peer_batch.peer_epoch == partner.theirs && peer_batch.to == self_ &&
+         peer_batch.hears == partner.ours;
+}
+
 void PeerSessions::Partner::begin_anew() {
   if (is_heard) {
     ++ours;
     is_heard = false;
   }
-  cutoffs_told = 0;
+  cutoffs_told = parked_told = timed = 0;
   unsent.clear();
   unread.clear();
   unread_bytes = 0;
@@ -178,6 +164,12 @@ PeerSessions::Heard PeerSessions::hear(NodeId from, const PeerBatch& peer_batch,
   if (peer_batch.to == self_ && peer_batch.hears == partner.ours) {
     partner.is_heard = true;
     partner.confirm_up_to(peer_batch.has_read);
+    // A batch with a lease request has not waited at its writer.
+    if (partner.timed != 0 && peer_batch.has_read >= partner.timed &&
+        peer_batch.lease_request != 0) {
+      partner.delay.bound(peer_batch.written, now - partner.timed_at, now);
+      partner.timed = 0;
+    }
   } else {
     partner.begin_anew();
   }
@@ -197,6 +189,10 @@ void PeerSessions::take(Instant now, std::vector<BatchTo>& peer_batches) {
         continue;
       }
       partner.next_try = now + kRetryInterval;
+    }
+    if (partner.is_heard && (partner.timed == 0 || partner.timed > partner.written)) {
+      partner.timed = partner.written + 1;
+      partner.timed_at = now;
     }
     bool is_written = false;
     while (partner.has_news() && partner.unread_bytes < kUnreadBytesMax) {
@@ -232,6 +228,7 @@ PeerBatch PeerSessions::write(Partner& partner, PeerBatch peer_batch) const {
   peer_batch.has_read = partner.read;
   if (partner.is_heard && !planted(Mutant::kCutoffsStayAtHome)) {
     peer_batch.cutoffs = cutoffs_.take_news(partner.cutoffs_told);
+    peer_batch.parked = parked_.take_news(partner.parked_told);
   }
   if (const std::size_t bytes = weight_of(peer_batch); bytes > 0) {
     partner.unread.push_back({peer_batch.number, bytes});

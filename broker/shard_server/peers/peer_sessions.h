@@ -79,6 +79,9 @@ class PeerSessions {
   [[nodiscard]] bool hear(const records::Relayed& message);
   // Returns all cutoffs that this process knows. Each peer batch takes the new ones along (P-27).
   [[nodiscard]] records::CutoffTable& cutoffs() { return cutoffs_; }
+  [[nodiscard]] records::ParkedTable& parked() { return parked_; }  // Likewise (P-30).
+  // Returns whether the peer batch belongs to the open peer session.
+  [[nodiscard]] bool is_current(NodeId from, const records::PeerBatch& peer_batch) const;
   // Begins a new peer session, because a peer batch to that node may be lost.
   void lost(NodeId node);
 
@@ -105,7 +108,11 @@ class PeerSessions {
     std::uint64_t read = 0;          // Number of peer batches read in `theirs`.
     std::uint64_t relayed = 0;       // The highest number of a relayed message of that process.
     std::uint64_t cutoffs_told = 0;  // A cursor in the table, for this peer session.
+    std::uint64_t parked_told = 0;
     Delay delay;
+    // Whatever confirms this peer batch of `ours` was written after `timed_at`; 0 means none.
+    std::uint64_t timed = 0;
+    Instant timed_at;
     bool is_over = false;      // A relayed message is newer than all peer batches of `theirs`.
     bool owes_answer = false;  // The peer waits to learn whether its batches are read.
     Instant next_try = Instant::min();
@@ -132,6 +139,7 @@ class PeerSessions {
   const records::LaneId self_;
   std::map<NodeId, Partner> partners_;
   records::CutoffTable cutoffs_;
+  records::ParkedTable parked_;
   records::PeerBatch dropped_;
 };
 

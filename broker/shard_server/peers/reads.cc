@@ -54,6 +54,12 @@ void Reads::answered(const records::ReadIndex& index) {
   }
 }
 
+void Reads::skip(ShardId shard) {
+  if (indexes_.erase(shard) > 0) {
+    std::ranges::for_each(current_, [&](Reader& reader) { reader.missed.push_back(shard); });
+  }
+}
+
 std::vector<Reads::Reader> Reads::take_done(const std::function<raft::LogIndex(ShardId)>& applied) {
   const bool is_done = !current_.empty() && std::ranges::all_of(indexes_, [&](const auto& one) {
     return one.second && applied(one.first) >= *one.second;

@@ -32,7 +32,8 @@ class Reads {
  public:
   struct Reader {
     records::RetainedBarrier barrier;
-    bool is_second = false;  // The reader is in its second round.
+    bool is_second = false;            // The reader is in its second round.
+    std::vector<ShardId> missed = {};  // Its rounds have left out these shards.
   };
 
   void wait(const Reader& reader) { next_.push_back(reader); }
@@ -48,6 +49,8 @@ class Reads {
   // Returns the messages between shards for which the readers of this round have to wait.
   [[nodiscard]] records::ReadQuery::Behind behind() const;
   void answered(const records::ReadIndex& index);
+  // Lets the running round end without a shard that is down.
+  void skip(ShardId shard);
   // Returns the readers of the current round once every shard has replied and, according to
   // `applied`, is applied here up to the index in its reply.
   [[nodiscard]] std::vector<Reader> take_done(

@@ -15,7 +15,7 @@ void for_each_route_of(shard::Shard& shard, const std::function<void(const Route
       if (!shard::brings_messages(one)) {
         continue;
       }
-      visit({shard.id(), session.row.tenant, one.filter, true});
+      visit({shard.id(), session.tenant_of_route(one.filter), one.filter, true});
       if (shard::is_announced(session, one.filter)) {
         visit({shard.id(), routing::full_queues_of(session.row.tenant), one.filter, true});
       }

@@ -27,8 +27,12 @@ class FrontRoutes {
   }
   // Returns the entry up to which all fronts know every route. `applied` is the last applied entry.
   [[nodiscard]] raft::LogIndex known(raft::LogIndex applied) const {
-    return least() < told_ && !planted(Mutant::kKnowsUnreadRoutes) ? least() : applied;
+    return std::min(cap_,
+                    least() < told_ && !planted(Mutant::kKnowsUnreadRoutes) ? least() : applied);
   }
+  // Keeps later entries from counting as known, so that their SUBACKs wait until `release`.
+  void hold_at(raft::LogIndex index) { cap_ = std::min(cap_, index); }
+  void release() { cap_ = raft::LogIndex(UINT64_MAX); }
 
  private:
   [[nodiscard]] raft::LogIndex least() const {
@@ -36,6 +40,7 @@ class FrontRoutes {
   }
 
   raft::LogIndex told_;
+  raft::LogIndex cap_{UINT64_MAX};
   std::vector<raft::LogIndex> heard_;  // Last acknowledged entry, by thread.
 };
 

@@ -45,12 +45,19 @@ class KnownShard {
   void follow(ShardReplica* replica) {
     FrontRoutes told = front_routes();
     replica_ = replica;
+    followed_at_ = applied();
     front_routes() = std::move(told);
   }
 
   // Returns the last entry whose routes and retained messages the fronts were sent.
   [[nodiscard]] raft::LogIndex applied() const {
     return follows_outline() ? outline_.index() : replica_->applied();
+  }
+  // Returns an entry after which none up to `applied` has changed a route.
+  [[nodiscard]] raft::LogIndex routes_changed_at() const {
+    return follows_outline()
+               ? outline_.routes_changed_at()
+               : std::min(applied(), std::max(followed_at_, replica_->routes_changed_at()));
   }
   [[nodiscard]] FrontRoutes& front_routes() {
     return follows_outline() ? outline_.front_routes() : replica_->front_routes();
@@ -76,6 +83,7 @@ class KnownShard {
   ShardClient client_;
   ShardReplica* replica_;
   Outline outline_;
+  raft::LogIndex followed_at_ = applied();
 };
 
 // The table of all shards. A shard is busy once it is handed out for a change.

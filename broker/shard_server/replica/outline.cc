@@ -17,7 +17,7 @@ bool Outline::hear(NodeId from, const records::LeaderNews& news) {
 }
 
 void Outline::take_over(const KeptCopy& copy, bool is_exact, Instant now) {
-  reached_ = copy.until;
+  reached_ = routes_ = copy.until;
   index_ = is_exact ? copy.until : raft::LogIndex();
   generation_ = is_exact ? 0 : generation_;  // A replica tells its routes under generation 0.
   loads_since_ = now;
@@ -65,6 +65,8 @@ bool Outline::take(const records::OutlinePiece& piece, Instant now, Answers& ans
   });
   index_ = raft::LogIndex(piece.to);
   reached_ = std::max(reached_, index_);
+  routes_ = piece.is_awaited ? index_ : routes_;
+  last_piece_at_ = now;
   clock_.emplace(piece.time, now);
   know(piece.last_epoch, piece.witnesses);
   if (piece.part > 0 && is_whole()) {

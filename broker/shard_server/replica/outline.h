@@ -42,6 +42,8 @@ class Outline {
   // Returns 0 while the outline is being loaded.
   [[nodiscard]] raft::LogIndex index() const { return index_; }
   [[nodiscard]] bool is_whole() const { return index_ != raft::LogIndex(); }
+  [[nodiscard]] raft::LogIndex routes_changed_at() const { return routes_; }
+  [[nodiscard]] Instant last_piece_at() const { return last_piece_at_; }
   [[nodiscard]] records::Epoch last_epoch() const { return last_epoch_; }
   [[nodiscard]] const std::vector<NodeId>& witnesses() const { return witnesses_; }
   // Returns nothing until a piece has come.
@@ -70,6 +72,8 @@ class Outline {
   Instant loads_since_ = Instant::min();
   std::uint32_t generation_ = 0;
   raft::LogIndex index_;
+  raft::LogIndex routes_;  // No later entry up to `index_` has changed a route.
+  Instant last_piece_at_ = Instant::min();
   raft::LogIndex reached_;  // Leases may rely on this entry, even during a load.
   records::Epoch last_epoch_;
   std::vector<NodeId> witnesses_;

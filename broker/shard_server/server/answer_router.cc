@@ -12,6 +12,9 @@ void AnswerRouter::take_over(Handover& handover) {
   for (const records::Cutoff& cutoff : std::exchange(handover.cutoffs, {})) {
     send(cutoff);
   }
+  for (const records::Parked& parked : std::exchange(handover.parked, {})) {
+    send(parked);
+  }
   for (const auto& [client_hash, epoch] : std::exchange(handover.publishers, {})) {
     publisher_epochs_.hear(client_hash, epoch, shards_.now());
   }
@@ -55,6 +58,14 @@ void AnswerRouter::send(const records::Cutoff& cutoff) {
     handover_->cutoffs.push_back(cutoff);
   } else {
     peer_sessions_.cutoffs().raise(cutoff);
+  }
+}
+
+void AnswerRouter::send(const records::Parked& parked) {
+  if (handover_ != nullptr) {
+    handover_->parked.push_back(parked);
+  } else {
+    peer_sessions_.parked().raise(parked);
   }
 }
 

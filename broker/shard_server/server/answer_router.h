@@ -40,6 +40,7 @@ class AnswerRouter {
   }
   // Makes a cutoff of a shard that is led here travel ahead of all later answers and messages.
   void send(const records::Cutoff& cutoff);
+  void send(const records::Parked& parked);
   // Takes a leader's answer for this process. The shard's client sees it before the front does.
   void receive(Answers::One one);
   // Passes a QoS 0 message of another node to the fronts, unless it comes too late (P-22).

@@ -97,9 +97,14 @@ void BatchExchange::receive(NodeId from, PeerBatch peer_batch) {
   if (heard.age > std::chrono::milliseconds(0)) {
     grow_older(peer_batch, heard.age);
   }
+  read(from, peer_batch);
+}
+
+void BatchExchange::read(NodeId from, PeerBatch& peer_batch) {
   read_as_node(from, peer_batch);
   needs_.outlines.hear(from, peer_batch);
   needs_.witnesses.hear(from, peer_batch);
+  needs_.outages.hear(from, peer_batch);
   read_as_owner(from, peer_batch);
   read_as_leader(from, peer_batch);
   needs_.groups.hear(from, peer_batch);

@@ -7,6 +7,7 @@
 
 #include "broker/shard_server/server/leading/proposer.h"
 #include "broker/shard_server/server/leases/lease_exchange.h"
+#include "broker/shard_server/server/outages/outage_exchange.h"
 #include "broker/shard_server/server/routes/drains.h"
 #include "broker/shard_server/server/routes/group_exchange.h"
 #include "broker/shard_server/server/routes/outline_exchange.h"
@@ -30,6 +31,7 @@ class BatchExchange {
     WitnessExchange& witnesses;
     GroupExchange& groups;
     Drains& drains;
+    OutageExchange& outages;
   };
   explicit BatchExchange(const Needs& needs) : needs_(needs) {}
 
@@ -38,6 +40,8 @@ class BatchExchange {
   // Adds the requests for all other leaders to the peer batches, and finishes those batches.
   void write(Instant now);
   void receive(NodeId from, records::PeerBatch peer_batch);
+  // Reads without a look at the order. Only leases may come so (`take_leases`).
+  void read(NodeId from, records::PeerBatch& peer_batch);
 
  private:
   // Attaches again and resends everything pending to `node`, because a new peer session has opened.

@@ -428,6 +428,9 @@ void MembershipDriver::note(const std::optional<membership::Wait>& wait, Instant
 
 // Edge nodes may come and go all the time, so nothing waits until the last of them is forgotten.
 bool MembershipDriver::has_former_owner(const LocalShard& local) const {
+  if (local.client.is_down()) {
+    return false;  // Its clients do not come back anyway.
+  }
   const membership::State& state = *membership_->record().state;
   return std::ranges::any_of(local.replica->shard().lanes().attachments(), [&](const auto& one) {
     return !is_edge(one.second.node) && state.find(one.second.node) == nullptr;

@@ -75,6 +75,10 @@ class MembershipDriver {
   void ask_for_copies(std::size_t copies);
   // See Membership::promise_level.
   void promise_level(std::uint32_t level);
+  void store_route_epochs(Bytes epochs) {
+    membership_->store_route_epochs(std::move(epochs));
+    wake();
+  }
   // Asks the cluster to move this node's votes, because it stops.
   void leave();
 

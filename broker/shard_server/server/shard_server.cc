@@ -76,9 +76,11 @@ ShardServer::ShardServer(const ServerPorts& ports, const ServerIdentity& identit
       witnesses_({shards_, peers_.sessions(), leases_.held(), members_}),
       groups_({shards_, peers_.sessions(), storage_, router_, leases_}, ports.metrics),
       drains_(shards_, peers_.sessions(), router_),
-      cutoffs_(shards_, peers_.sessions().cutoffs(), members_),
+      cutoffs_(shards_, peers_.sessions(), leases_, members_),
+      outages_({shards_, peers_.sessions(), leases_.held(), outlines_}),
+      full_shards_(shards_, peers_, leases_.held(), members_, ports.metrics),
       batches_({shards_, peers_, router_, lanes_, performer_, proposer_, leases_, barriers_,
-                outlines_, witnesses_, groups_, drains_}),
+                outlines_, witnesses_, groups_, drains_, outages_}),
       applier_({shards_, storage_.sources(), leases_, outlines_, router_, performer_, probe_}),
       workers_({shards_, peers_.sessions(), storage_, lanes_, members_, events_, applier_},
                ports.metrics) {}
@@ -204,10 +206,14 @@ void ShardServer::receive(NodeId from, replica::Frame frame) {
 
 void ShardServer::receive(NodeId from, records::PeerBatch peer_batch) {
   cutoffs_.hear(peer_batch);
+  const bool is_current = peers_.sessions().is_current(from, peer_batch);
   if (peer_batch.note) {
     storage_.payloads().hear(from, *peer_batch.note, shards_.now());
   } else if (!storage_.payloads().held().holds(from, peer_batch, shards_.now())) {
     batches_.receive(from, std::move(peer_batch));
+  } else if (is_current && !planted(Mutant::kLeasesWaitForPayloads)) {
+    records::PeerBatch urgent = storage_.payloads().held().take_leases_of(from);
+    batches_.read(from, urgent);
   }
 }
 
@@ -299,6 +305,8 @@ void ShardServer::end_turn() {
   if (peers_.exist()) {
     const Instant now = shards_.now();
     witnesses_.look(now);
+    outages_.look(now);
+    full_shards_.look(now);
     leases_.keep(now);
     balancer_.look(now);
     batches_.write(now);

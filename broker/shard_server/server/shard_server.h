@@ -18,6 +18,7 @@
 #include "broker/shard_server/server/batch_exchange.h"
 #include "broker/shard_server/server/leader_balancer.h"
 #include "broker/shard_server/server/membership_driver.h"
+#include "broker/shard_server/server/outages/full_shards.h"
 #include "broker/shard_server/server/routes/cutoff_exchange.h"
 #include "broker/shard_server/server/storage/shard_storage.h"
 
@@ -86,6 +87,7 @@ class ShardServer {
   void begin_turn();
   void end_turn();
   [[nodiscard]] Workers& workers() { return workers_; }
+  [[nodiscard]] OutageExchange& outages() { return outages_; }
   [[nodiscard]] LateReceivers& late_receivers() { return proposer_.late_receivers(); }
   [[nodiscard]] Answers take_answers();
   [[nodiscard]] std::vector<replica::CommitWork> take_work();
@@ -150,6 +152,8 @@ class ShardServer {
   GroupExchange groups_;
   Drains drains_;
   CutoffExchange cutoffs_;
+  OutageExchange outages_;
+  FullShards full_shards_;
   BatchExchange batches_;
   Applier applier_;
   Workers workers_;

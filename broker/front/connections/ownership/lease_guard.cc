@@ -23,7 +23,8 @@ void LeaseGuard::advance(Instant now) {
     if (slot.in_shard == nullptr) {
       return;
     }
-    if (std::ranges::binary_search(lost_shards, slot.in_shard->shard)) {
+    if (std::ranges::binary_search(lost_shards, slot.in_shard->shard) ||
+        slot.in_shard->by.epoch < needs_.leases.state(slot.in_shard->shard).closed_below) {
       lost.push_back(slot.connection);
     } else if (needs_.leases.is_fresh(slot.in_shard->shard, now)) {
       resume(*slot.connection);

@@ -32,6 +32,7 @@ class Steering {
 
   // ShardLink describes these two.
   [[nodiscard]] std::uint64_t catch_up() { return needs_.link.catch_up(); }
+  [[nodiscard]] const std::vector<ShardId>& missed_shards() const { return needs_.link.missed(); }
   [[nodiscard]] bool has_reached(std::uint64_t ticket) const {
     return needs_.link.has_reached(ticket);
   }

@@ -96,6 +96,7 @@ struct Performer::Handlers {
   void operator()(const shard::RouteChanged& /*changed*/) const {}
 
   void operator()(const records::Cutoff& cutoff) const { performer.router_.send(cutoff); }
+  void operator()(const records::Parked& parked) const { performer.router_.send(parked); }
   void operator()(const shard::LaneTaken& taken) const {
     performer.lanes_.tell(
         {local.id, taken.lane, taken.last, true, {}, shard.lanes().last_extended(taken.lane)});

@@ -64,7 +64,8 @@ void Proposer::lead(LocalShard& local) {
   local.led_term = shards_.core(local.id).term();
   local.leadership.emplace(
       Leadership::Needs{shards_.identity(), shards_.limits(), rules_, *local.replica,
-                        local.client.lane(), peers_.sessions().cutoffs()},
+                        local.client.lane(), peers_.sessions().cutoffs(),
+                        peers_.sessions().parked()},
       last, now);
 }
 

@@ -14,6 +14,9 @@ constexpr Duration kLookInterval = std::chrono::milliseconds(100);
 // A node stays ready while a shard has no leader for this long. Every hand-over has such a moment,
 // and requests simply wait for the next leader.
 constexpr Duration kElectionGrace = std::chrono::seconds(1);
+// During an outage, the restart of a witness leaves all nodes without routes. They stay ready for
+// this long, because no client would be better off elsewhere.
+constexpr Duration kWitnessGrace = std::chrono::minutes(1);
 // A node that keeps a SUBSCRIBE waiting this long gets no further lease on routes, so that the wait
 // ends. A shorter wait is no reason, because in a busy shard some SUBSCRIBE always waits.
 constexpr Duration kRoutePatience = std::chrono::seconds(1);
@@ -165,6 +168,7 @@ void LeaseExchange::look_at_readiness(Instant now) {
   const bool was_ready = std::exchange(is_ready_, !held_.abstains());
   last_led_.resize(shards_.size());
   std::int64_t down = 0;
+  bool serves_any = false;
   for (KnownShard& known : shards_.known()) {
     const ShardId shard = known.id();
     Instant& led = last_led_[shard.value()];
@@ -173,7 +177,8 @@ void LeaseExchange::look_at_readiness(Instant now) {
     led = has_leader ? now : led;
     const bool serves = has_leader && is_fresh(shard, now) && has_caught_up(shard, now);
     const bool pauses = held_.may_own(shard, now) && now < led + kElectionGrace;
-    const bool is_spared = !serves && held_.may_skip(shard, now) && !known.witnesses().empty();
+    const bool is_spared = !serves && held_.may_skip(shard, now) &&
+                           (!known.witnesses().empty() || !has_caught_up(shard, now));
     const bool is_down = is_spared && !held_.may_own(shard, now);
     // A leader gives nothing up, because only a next one would match its due wills again (P-5).
     // It soon has a lease, or steps down.
@@ -181,10 +186,13 @@ void LeaseExchange::look_at_readiness(Instant now) {
       recall_batches(shard);
     }
     down += is_down ? 1 : 0;
+    serves_any = serves_any || pauses;
     // A node that a pause has made unready recovers although a shard stays down.
     is_ready_ = is_ready_ && (serves || is_down || (was_ready && (pauses || is_spared)));
   }
   is_ready_ = is_ready_ && std::cmp_less(down, shards_.size());
+  last_outage_ = down > 0 && is_ready_ ? now : last_outage_;
+  is_ready_ = is_ready_ || (was_ready && serves_any && now < last_outage_ + kWitnessGrace);
   probe_.shards_down_are(down);
 }
 

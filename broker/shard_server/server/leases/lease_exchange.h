@@ -30,6 +30,7 @@ class LeaseExchange {
   [[nodiscard]] LaneGuard& lane_guard() { return lane_guard_; }
   // Grants the requested leases, acts on expired ones, and tells the fronts. Call it in each turn.
   void keep(Instant now);
+  void tell_fronts();
   [[nodiscard]] Instant next_deadline() const;
   [[nodiscard]] Leases& held() { return held_; }
   // Returns whether clients of this node can have sessions in every shard that is not down.
@@ -103,7 +104,6 @@ class LeaseExchange {
   void confirm(ShardId shard, std::optional<records::Attachment> attachment, Instant now);
   // Makes the shard refuse the batches on their way to it, whose publishes are given up (P-27).
   void recall_batches(ShardId shard);
-  void tell_fronts();
 
   LocalShards& shards_;
   PeerNodes& peers_;
@@ -117,6 +117,7 @@ class LeaseExchange {
   Instant next_look_ = Instant::min();                   // Next check for expired leases.
   std::vector<Instant> last_led_;  // By shard: the last check at which it had a leader.
   bool has_left_ = false;
+  Instant last_outage_ = Instant::min();  // A shard was down then.
   std::set<NodeId> farewells_;            // The nodes that have sent one.
   bool is_ready_ = false;                 // Result of the last check.
   std::vector<ShardId> with_new_routes_;  // Shards led here whose routes changed in this turn.

@@ -10,8 +10,13 @@ namespace godwit::shard_server {
 
 class CutoffExchange {
  public:
-  CutoffExchange(LocalShards& shards, records::CutoffTable& known, const MembershipDriver& members)
-      : shards_(shards), known_(known), members_(members) {}
+  CutoffExchange(LocalShards& shards, PeerSessions& sessions, LeaseExchange& leases,
+                 const MembershipDriver& members)
+      : shards_(shards),
+        known_(sessions.cutoffs()),
+        parked_(sessions.parked()),
+        leases_(leases),
+        members_(members) {}
 
   // Call it before anything else of the peer batch is read.
   void hear(const records::PeerBatch& peer_batch) {
@@ -20,10 +25,15 @@ class CutoffExchange {
         known_.raise(cutoff);
       }
     }
+    for (const records::Parked& one : peer_batch.parked) {
+      parked_.raise(one);
+    }
+    close_connections();
   }
 
   // Call it in each turn.
   void look(Instant now) {
+    close_connections();
     if (now < next_look_) {
       return;
     }
@@ -39,6 +49,16 @@ class CutoffExchange {
  private:
   static constexpr Duration kSweepInterval = std::chrono::seconds(10);
 
+  // A subscriber that others have left out must not get a later message (P-31).
+  void close_connections() {
+    for (const records::Cutoff& cutoff : known_.take_news(closed_)) {
+      if (cutoff.node == shards_.identity().node && !planted(Mutant::kSkippedStaysConnected)) {
+        leases_.held().change(cutoff.shard, &records::LeaseState::closed_below, cutoff.connections);
+        leases_.tell_fronts();
+      }
+    }
+  }
+
   void sweep(LocalShard& local) const {
     for (const NodeId node : local.replica->shard().lanes().cutoffs().nodes()) {
       if (local.leadership && members_.is_shut_out(node)) {
@@ -49,7 +69,10 @@ class CutoffExchange {
 
   LocalShards& shards_;
   records::CutoffTable& known_;
+  records::ParkedTable& parked_;
+  LeaseExchange& leases_;
   const MembershipDriver& members_;
+  std::uint64_t closed_ = 0;  // A cursor in `known_`.
   Instant next_look_ = Instant::min();
 };
 

@@ -92,6 +92,9 @@ std::vector<Drains::Mark> Drains::marks() const {
 
 bool Drains::has_left(const Mark& mark) const {
   const ShardClient& client = shards_.known().at(mark.shard).client();
+  if (client.is_down()) {
+    return true;
+  }
   if (client.lane().has_any_before(mark.lane_end) || client.awaits(mark.last_request)) {
     return false;
   }
@@ -101,7 +104,7 @@ bool Drains::has_left(const Mark& mark) const {
   }
   return (led->replica->applied() >= mark.entry || led->leadership->proposals().empty()) &&
          std::ranges::none_of(mark.outboxes, [&](const auto& last) {
-           return led->replica->shard().outboxes().waits(last.first, last.second);
+           return led->replica->shard().outboxes().is_awaited(last.first, last.second);
          });
 }
 

@@ -1,5 +1,6 @@
 #include "broker/shard_server/server/routes/outline_exchange.h"
 
+#include "base/telemetry/rare_branch.h"
 #include "broker/shard_server/common/mutant.h"
 
 namespace godwit::shard_server {
@@ -58,6 +59,9 @@ void OutlineExchange::hear(NodeId from, const records::PeerBatch& peer_batch) {
   for (const records::OutlineRequest& request : peer_batch.outline_requests) {
     if (Leadership* leadership = needs_.shards.leadership(request.shard)) {
       leadership->feeds().hear(from, request);
+    } else if (request.number != 0 &&
+               needs_.shards.identity().has(membership::Feature::kLostShards)) {
+      lent_[{request.shard, from}] = {.request = request.number};
     }
   }
   if (is_edge(from)) {
@@ -130,6 +134,7 @@ void OutlineExchange::announce(const LocalShard& local, NodeId to) {
 void OutlineExchange::write(Instant now) {
   made_bytes_ = 0;
   has_work_ = false;
+  write_lent(now);
   needs_.shards.for_each_busy([&](LocalShard& local) {
     raft::LogIndex needed = local.replica->applied();
     if (Leadership* leadership = local.ready_leadership()) {
@@ -142,6 +147,17 @@ void OutlineExchange::write(Instant now) {
     }
     local.history.trim(needs_.shards.limits().outline_history_bytes_max, needed, now);
   });
+}
+
+void OutlineExchange::write_lent(Instant now) {
+  for (auto next = lent_.begin(); next != lent_.end();) {
+    const auto [shard, node] = next->first;
+    const bool is_over = needs_.shards.current(shard) == nullptr ||
+                         needs_.leases.is_fresh(shard, now) || !needs_.sessions.is_open(node) ||
+                         needs_.shards.replica(shard).applied() == raft::LogIndex() ||
+                         feed(needs_.shards.at(shard), node, next->second, now);
+    next = is_over ? lent_.erase(next) : std::next(next);
+  }
 }
 
 bool OutlineExchange::feed(LocalShard& local, NodeId node, OutlineFeed& feed, Instant now) {
@@ -209,6 +225,14 @@ bool OutlineExchange::has_room(NodeId node, bool for_load) {
 void OutlineExchange::ask(Outline& outline) {
   if (const auto leader = outline.leader()) {
     needs_.sessions.to(*leader).outline_requests.push_back(outline.request());
+  }
+}
+
+void OutlineExchange::ask_follower(KnownShard& known, NodeId node) {
+  // A leader that is met again or elected is asked anew.
+  if (const auto leader = known.outline().leader(); !leader || !needs_.sessions.is_open(*leader)) {
+    rare_branch<"a follower is asked for an outline">();
+    needs_.sessions.to(node).outline_requests.push_back(known.outline().request());
   }
 }
 

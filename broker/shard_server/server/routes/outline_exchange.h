@@ -44,6 +44,8 @@ class OutlineExchange {
       local.history.add(*local.replica, now);
     }
   }
+  // Asks a node that has a replica for the outline, because no leader is reached.
+  void ask_follower(KnownShard& known, NodeId node);
   // Adds the pieces that are due to the peer batches. Call it in each turn.
   void write(Instant now);
   // Returns true if the last turn has put off a whole outline for which there was room.
@@ -59,9 +61,12 @@ class OutlineExchange {
 
   void ask(Outline& outline);
   void count_outlines();
+  void write_lent(Instant now);
   void take(KnownShard& known, const records::OutlinePiece& piece);
 
   Needs needs_;
+  // These outlines are of shards without a leader. Each ends when it has been sent.
+  std::map<std::pair<ShardId, NodeId>, OutlineFeed> lent_;
   std::size_t made_bytes_ = 0;  // The cost of the whole outlines of this turn.
   bool has_work_ = false;
   bool is_spread_ = false;  // The storage nodes get the news of leaders too.

@@ -49,6 +49,7 @@ void RetainedBarriers::answer_readers() {
     reply(node, index);
   }
   topic_reads_.answer_readers();
+  skip_down_shards();
   look_at_outboxes();
   const auto applied = [this](ShardId shard) { return shards_.known().at(shard).applied(); };
   const std::vector<Reads::Reader> readers = reads_.take_done(applied);
@@ -56,12 +57,11 @@ void RetainedBarriers::answer_readers() {
   const std::vector<Promised> retained = has_new ? promised_by_all(false) : std::vector<Promised>();
   for (const Reads::Reader& reader : readers) {
     if (reader.is_second) {
-      router_.to_fronts().tell(reader.barrier.from, Done{reader.barrier.token});
-      --readers_;
+      finish(reader);
       continue;
     }
     const auto& of = reader.barrier.of;
-    BehindOutboxes behind{{reader.barrier, true}, {}};
+    BehindOutboxes behind{{reader.barrier, true, reader.missed}, {}};
     if (reader.barrier.covers_queues) {
       behind.promised = promised_by_all(true);
     } else {
@@ -75,6 +75,37 @@ void RetainedBarriers::answer_readers() {
       behind_outboxes_.push_back(std::move(behind));
     }
   }
+}
+
+void RetainedBarriers::skip_down_shards() {
+  bool has_down = false;
+  for (const KnownShard& known : std::as_const(shards_).known()) {
+    if (readers_ > 0 && known.client().is_down()) {
+      has_down = true;
+      reads_.skip(known.id());
+    }
+  }
+  if (!has_down) {
+    std::ranges::for_each(std::exchange(stalled_, {}),
+                          [&](const auto& one) { reads_.wait({one}); });
+  }
+}
+
+void RetainedBarriers::finish(const Reads::Reader& reader) {
+  const records::RetainedBarrier& barrier = reader.barrier;
+  if (reader.missed.empty()) {
+    router_.to_fronts().tell(barrier.from, Done{barrier.token});
+  } else if (barrier.skips_down) {
+    records::ReadBegins answer{barrier.token, std::vector<std::uint64_t>(shards_.size())};
+    for (const ShardId shard : reader.missed) {
+      answer.versions[shard.value()] = records::ReadBegins::kDown;
+    }
+    router_.to_fronts().tell(barrier.from, std::move(answer));
+  } else {
+    stalled_.push_back(barrier);
+    return;
+  }
+  --readers_;
 }
 
 void RetainedBarriers::source_changed(ShardId shard) {
@@ -112,7 +143,7 @@ std::vector<RetainedBarriers::Promised> RetainedBarriers::promised_by_all(
     bool covers_queues) const {
   std::vector<Promised> promised;
   for (const LocalShard& source : shards_) {
-    if (!source.known.follows_outline()) {
+    if (!source.known.follows_outline() && !source.client.is_down()) {
       add_promised(source, covers_queues, promised);
     }
   }
@@ -123,8 +154,7 @@ bool RetainedBarriers::have_arrived(std::vector<Promised>& promised) {
   std::erase_if(promised, [&](const Promised& what) {
     // The outboxes of a replica that is being renewed say nothing about what has arrived.
     const LocalShard& source = shards_.at(what.from);
-    return !source.kept &&
-           source.replica->shard().outboxes().find(what.to, what.sequence) == nullptr;
+    return !source.kept && !source.replica->shard().outboxes().is_awaited(what.to, what.sequence);
   });
   return promised.empty();
 }

@@ -87,6 +87,8 @@ class RetainedBarriers {
   void ask(const records::ReadQuery& query);
   [[nodiscard]] std::vector<Promised> promised_by_all(bool covers_queues) const;
   void look_at_outboxes();
+  void skip_down_shards();
+  void finish(const Reads::Reader& reader);
 
   LocalShards& shards_;
   PeerSessions& peer_sessions_;
@@ -95,6 +97,7 @@ class RetainedBarriers {
   Reads reads_;
   TopicReads topic_reads_{shards_, router_};
   std::vector<BehindOutboxes> behind_outboxes_;
+  std::vector<records::RetainedBarrier> stalled_;  // These begin anew when no shard is down.
   std::map<raft::ReadToken, Query> queries_;
   std::map<std::pair<NodeId, ShardId>, HeldQuery> held_queries_;
   std::uint64_t last_read_ = 0;

@@ -43,6 +43,9 @@ void TopicReads::answer_readers() {
   for (auto next = rounds_.begin(); next != rounds_.end();) {
     const ShardId shard = next->first.first;
     Round& round = next->second;
+    if (std::as_const(shards_).known().at(shard).client().is_down()) {
+      round.reply = {.shard = shard, .version = records::ReadBegins::kDown};
+    }
     if (!round.reply ||
         std::as_const(shards_).known().at(shard).applied().value() < round.reply->index) {
       ++next;

@@ -16,13 +16,21 @@ constexpr Duration kQuorumSilenceMax = std::chrono::milliseconds(900);
 // The numbers begin with a part of the process's id, so no reply to an earlier process fits.
 WitnessExchange::WitnessExchange(const Needs& needs)
     : needs_(needs),
-      witness_(needs.shards.identity().shard_count, needs.shards.identity().started),
+      witness_(needs.shards.identity().shard_count, needs.shards.identity().started,
+               kUniqueEpochs + BigEndianReader(needs.shards.identity().process.bytes).number(7)),
       vouches_(needs.shards.identity().shard_count, needs.held.fresh_length(),
                BigEndianReader(needs.shards.identity().process.bytes).number(7)),
       last_revocation_(BigEndianReader(needs.shards.identity().process.bytes).number(7)) {}
 
+Witness& WitnessExchange::witness() {
+  if (!std::exchange(is_loaded_, true)) {
+    witness_.load(needs_.members.membership().record().route_epochs);
+  }
+  return witness_;
+}
+
 void WitnessExchange::meet(NodeId node) {
-  witness_.meet(node);
+  witness().meet(node);
   for (LocalShard& local : needs_.shards) {
     if (local.leadership) {
       for (auto& [of, revoking] : local.leadership->granted_leases().revoking()) {
@@ -35,7 +43,7 @@ void WitnessExchange::meet(NodeId node) {
 void WitnessExchange::hear(NodeId from, const records::PeerBatch& peer_batch) {
   if (peer_batch.witness_query.number != 0) {
     needs_.sessions.to(from).witness_reply =
-        witness_.answer(from, peer_batch.witness_query, needs_.shards.now());
+        witness().answer(from, peer_batch.witness_query, needs_.shards.now());
   }
   if (is_edge(from)) {
     return;
@@ -118,7 +126,7 @@ void WitnessExchange::ask(Instant now) {
   const ServerIdentity& self = needs_.shards.identity();
   for (const NodeId node : witnesses) {
     if (node == self.node) {
-      hear(node, self.process, witness_.answer(node, query, now));
+      hear(node, self.process, witness().answer(node, query, now));
     } else {
       needs_.sessions.to(node).witness_query = query;
     }
@@ -137,7 +145,7 @@ void WitnessExchange::hear(NodeId from, const records::LaneId& process,
 
 void WitnessExchange::hear(NodeId from, const records::Revocation& revocation) {
   if (!revocation.is_done) {
-    witness_.revoke(from, revocation);
+    witness().revoke(from, revocation);
   } else if (Leadership* leadership = needs_.shards.leadership(revocation.shard)) {
     auto& all = leadership->granted_leases().revoking();
     if (const auto its = all.find(revocation.node);
@@ -148,7 +156,13 @@ void WitnessExchange::hear(NodeId from, const records::Revocation& revocation) {
 }
 
 void WitnessExchange::report_done(Instant now) {
-  for (const auto& [leader, revocation] : witness_.take_done(now)) {
+  if (needs_.shards.identity().has(membership::Feature::kLostShards)) {
+    if (auto epochs = witness().take_unstored()) {
+      needs_.members.store_route_epochs(*std::move(epochs));
+    }
+    witness().synced(needs_.members.membership().record().route_epochs);
+  }
+  for (const auto& [leader, revocation] : witness().take_done(now)) {
     if (leader == needs_.shards.identity().node) {
       hear(leader, revocation);
     } else {
@@ -162,18 +176,18 @@ void WitnessExchange::revoke(LocalShard& local, NodeId node) {
   if (revoking.number == 0) {
     revoking.number = ++last_revocation_;
   }
-  for (const NodeId witness : local.replica->shard().lanes().witnesses()) {
-    if (needs_.members.is_shut_out(witness)) {
-      revoking.done.insert(witness);  // No member listens to it any more.
+  for (const NodeId one : local.replica->shard().lanes().witnesses()) {
+    if (needs_.members.is_shut_out(one)) {
+      revoking.done.insert(one);  // No member listens to it any more.
     }
-    if (revoking.done.contains(witness) || !revoking.asked.insert(witness).second) {
+    if (revoking.done.contains(one) || !revoking.asked.insert(one).second) {
       continue;
     }
     const records::Revocation revocation{local.id, node, revoking.number};
-    if (witness == needs_.shards.identity().node) {
-      hear(witness, revocation);
+    if (one == needs_.shards.identity().node) {
+      hear(one, revocation);
     } else {
-      needs_.sessions.to(witness).revocations.push_back(revocation);
+      needs_.sessions.to(one).revocations.push_back(revocation);
     }
   }
 }

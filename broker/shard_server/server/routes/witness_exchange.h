@@ -22,7 +22,7 @@ class WitnessExchange {
     LocalShards& shards;
     PeerSessions& sessions;
     Leases& held;
-    const MembershipDriver& members;
+    MembershipDriver& members;
   };
   explicit WitnessExchange(const Needs& needs);
 
@@ -47,6 +47,8 @@ class WitnessExchange {
   void hear(NodeId from, const records::LaneId& process, const records::WitnessReply& reply);
   void hear(NodeId from, const records::Revocation& revocation);
   void report_done(Instant now);
+  // Returns the witness, with the epochs of the previous process.
+  Witness& witness();
 
   void revoke(LocalShard& local, NodeId node);
   void revoke_silent(LocalShard& local, Instant now);
@@ -57,6 +59,7 @@ class WitnessExchange {
 
   Needs needs_;
   Witness witness_;
+  bool is_loaded_ = false;
   Vouches vouches_;
   std::map<std::pair<ShardId, NodeId>, Parting> partings_;
   std::uint64_t last_revocation_;
