@@ -106,7 +106,7 @@ metadata:
     app.kubernetes.io/name: godwit
     app.kubernetes.io/part-of: godwit
   annotations:
-    checksum/pod: 6b99dc146ab41376cebd558443b2516f8357a0c1f6b76f710732c898f05765ed
+    checksum/pod: 44198b0c04acd0655197f8fd0a6b6f7e9c092c5d1736b5c2fe8472dea1c27618
 spec:
   replicas: 3
   serviceName: "godwit-nodes"
@@ -187,6 +187,9 @@ spec:
               value: "godwit-0.godwit-nodes:7000 godwit-1.godwit-nodes:7000 godwit-2.godwit-nodes:7000"
             - name: GODWIT_CLUSTER__ID
               valueFrom: {secretKeyRef: {name: "godwit-cluster", key: id}}
+            - name: GODWIT_CLUSTER__MAY_FOUND
+              valueFrom:
+                configMapKeyRef: {name: "godwit-founded", key: "godwit_latest", optional: true}
             - {name: GODWIT_CLUSTER__BIND, value: "*:7000"}
             - {name: GODWIT_CLUSTER__CA_FILE, value: /certificates/ca.pem}
             - {name: GODWIT_CLUSTER__CERTIFICATE_FILE, value: /certificates/node.pem}

@@ -33,9 +33,10 @@ HELM_ONLY = re.compile(
 
 
 def manifest(helm: pathlib.Path) -> str:
+    """It has no Job, because that would refuse another image when the file is applied again."""
     rendered = subprocess.run(
         [helm, "template", "godwit", CHART, "--no-hooks", "--kube-version", conda_tools.KUBERNETES,
-         "--values", CHART / "examples" / "own-secrets.yaml"],
+         "--values", CHART / "examples" / "own-secrets.yaml", "--set=cluster.founding=always"],
         check=True, capture_output=True, text=True)
     return MANIFEST_HEAD + HELM_ONLY.sub("", rendered.stdout)
 

@@ -41,7 +41,8 @@ SHAPES: dict[str, Schema] = {
 # without each value or group that a released chart lacks.
 LATER_VALUES = {"edge", "rolloutGuard", "service.loadBalancerIP", "admin.jobTokenSecret", "cluster.threeCopies",
                 "cluster.zoneLabel", "autoThreads", "listeners.coap", "listeners.coaps", "listeners.amqp",
-                "listeners.amqps", "listeners.mqtts.pskSecretName", "service.coap", "connectors", "auth.filesSecret"}
+                "listeners.amqps", "listeners.mqtts.pskSecretName", "service.coap", "connectors", "auth.filesSecret",
+                "cluster.copies", "cluster.founding"}
 VALUE_TYPES: dict[type, Schema] = {
     bool: {"type": "boolean"}, int: INTEGER, str: STRING, dict: {"type": "object"},
     list: {"type": "array", "items": {"type": "object"}},

@@ -63,7 +63,7 @@ admin:
   # A Secret whose key `tokens` is a file of `godwit token`. It replaces the generated token.
   existingSecret: ""
   # A Secret whose key `token` is one of those tokens, with the role `admin`. The Jobs then use it
-  # to remove nodes, and for `cluster.threeCopies`.
+  # to remove nodes, and for `cluster.copies` and `cluster.threeCopies`.
   jobTokenSecret: ""
 
 cluster:
@@ -72,6 +72,14 @@ cluster:
   # Confirms that the nodes beyond `replicaCount` are removed, so that it may fall to 1, or without
   # `rolloutGuard`.
   othersRemoved: false
+  # The copies of each shard that vote. With [five](#five-copies), any two nodes may fail, or one
+  # during a rollout. Five need as many nodes, raise the feature level, and win over `threeCopies`.
+  # @schema {enum: [3, 5]}
+  copies: 3
+  # When pods with empty volumes may [found a cluster](#no-second-cluster). `once`: until all pods of
+  # this installation have been ready.
+  # @schema {enum: [once, always, never]}
+  founding: once
   # Keeps three copies of each shard also on five nodes or fewer. It raises the feature level, and
   # cannot be undone. `config.cluster.recopy_after_seconds` says when a dead node's are made anew.
   threeCopies: false
@@ -376,6 +384,7 @@ podDisruptionBudget:
   # Makes a PodDisruptionBudget.
   enabled: true
   # How many pods may be evicted at a time. Two could be the majority of a shard, also among 32.
+  # With five copies, two would leave no room for a failure.
   # @schema {enum: [0, 1]}
   maxUnavailable: 1
 

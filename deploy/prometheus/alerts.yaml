@@ -31,7 +31,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "No storage node answers: {{ $labels.job }} {{ $labels.fingerprint }}"
-          action: "No client is served, or nobody scrapes port 9883. Look at the nodes' logs; two voters of each shard have to run. If you have removed this cluster, silence the alert for a day."
+          action: "No client is served, or nobody scrapes port 9883. Look at the nodes' logs; a majority of each shard's voters has to run. If you have removed this cluster, silence the alert for a day."
       - alert: GodwitNodeDown
         # A node without a store has no godwit_cluster_nodes either, but it is alone and has no godwit_peers_up.
         expr: |
@@ -56,6 +56,27 @@ groups:
         annotations:
           summary: "One more failed node may stop shards: {{ $labels.job }} {{ $labels.fingerprint }}"
           action: "Stop no node, and pause rollouts. `godwit cluster status` names those that are down or still copy. See docs/operations/scaling.md."
+      - alert: GodwitOnlyOneNodeMayFail
+        # Five nodes with a copy on each report five copies too. But they move no replica, and a shard has three votes there.
+        expr: |
+          max by (job, namespace, cluster, fingerprint) (
+              (godwit_cluster_failures_tolerated and godwit_cluster_copies == 5 unless godwit_node_is_edge == 1)
+            + ignoring (fingerprint) group_left (fingerprint) 0 * godwit_cluster_nodes
+          ) == 1
+          and on (job, namespace, cluster, fingerprint) (
+              (godwit_cluster_nodes and ignoring (fingerprint) godwit_cluster_replicas_to_move > 0)
+            or
+              sum by (job, namespace, cluster, fingerprint) (
+                  godwit_replicas{condition="voting"} / ignoring (condition) (sum without (condition) (godwit_replicas) > 0)
+                + ignoring (fingerprint) group_left (fingerprint)
+                  0 * (godwit_cluster_nodes and ignoring (fingerprint) godwit_cluster_failures_tolerated > 0)
+              ) > 3.5
+          )
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Two failed nodes may stop shards in spite of five copies: {{ $labels.job }} {{ $labels.fingerprint }}"
+          action: "Start no rollout. `godwit cluster status` names the nodes that are down or still copy."
       - alert: GodwitMovesStuck
         expr: |
           min by (job, namespace, cluster, fingerprint) (
@@ -86,7 +107,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Only {{ $value }} shards have a leader: {{ $labels.job }} {{ $labels.fingerprint }}"
-          action: "Their clients wait. Two voters of each shard have to run and reach each other: see peer_unreachable in the logs."
+          action: "Their clients wait. Most voters of each shard have to run and reach each other: see peer_unreachable in the logs."
       - alert: GodwitLeadersLost
         expr: sum without (reason) (increase(godwit_leaders_lost_total{reason!="handed_over"}[10m])) > 0
         for: 15m
@@ -141,13 +162,26 @@ groups:
           summary: "{{ $labels.instance }} refuses another node: {{ $labels.reason }}"
           action: "The line peer_refused in its log says what to do."
       - alert: GodwitClusterWaits
-        # An edge node that waits holds up only itself, and GodwitNodeNotReady says so.
-        expr: godwit_cluster_waiting{reason!~"edges_full|low_level|storage_address"} == 1
+        # An edge node that waits holds up only itself, and GodwitNodeNotReady says so. Two reasons have their own rules.
+        expr: godwit_cluster_waiting{reason!~"edges_full|low_level|storage_address|founding_forbidden|older_cluster"} == 1
         for: 2m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} says that a change of the cluster cannot go on: {{ $labels.reason }}"
           action: "`godwit cluster status` names the node that is in the way, and says what to do."
+      - alert: GodwitFoundingForbidden
+        expr: godwit_cluster_waiting{reason="founding_forbidden"} == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} finds all nodes of cluster.members empty, and they may found no cluster"
+          action: "Start them with the volumes that they had, or restore a backup. To begin without any data, set cluster.may_found = true."
+      - alert: GodwitSecondCluster
+        expr: godwit_cluster_waiting{reason="older_cluster"} == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} serves nobody, because its cluster has met an older one with the same id"
+          action: "Delete nothing. Start the nodes of cluster.members with the volumes that they had. `godwit cluster status` names the older node."
       - alert: GodwitClusterHasOneVote
         # A node alone has no godwit_peers_up.
         expr: |

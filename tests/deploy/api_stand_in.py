@@ -21,10 +21,13 @@ RESOURCES = {
     "v1": {"configmaps": "ConfigMap", "secrets": "Secret", "serviceaccounts": "ServiceAccount",
            "services": "Service"},
     "apps/v1": {"deployments": "Deployment", "statefulsets": "StatefulSet"},
+    "batch/v1": {"jobs": "Job"},
+    "rbac.authorization.k8s.io/v1": {"roles": "Role", "rolebindings": "RoleBinding"},
     "networking.k8s.io/v1": {"networkpolicies": "NetworkPolicy"},
     "policy/v1": {"poddisruptionbudgets": "PodDisruptionBudget"},
 }
 SECRETS = "/api/v1/namespaces/mq/secrets"
+FOUNDED = "/api/v1/namespaces/mq/configmaps/godwit-founded"
 SETS = "/apis/apps/v1/namespaces/mq/statefulsets"
 
 
@@ -64,6 +67,14 @@ class Handler(http.server.BaseHTTPRequestHandler):
             self.server.secrets[name] = secret["stringData"]
             self._answer(201, secret)
 
+    def do_PATCH(self):
+        patch = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        if (self.path.partition("?")[0], self.headers["Content-Type"]) != (FOUNDED, "application/merge-patch+json"):
+            self._answer(403, {"message": "forbidden"})
+        else:
+            self.server.founded |= patch["data"]
+            self._answer(200, self.server.find(FOUNDED))
+
     def do_DELETE(self):
         self.server.deleted.append(self.path.partition("?")[0].removeprefix("/api/v1/namespaces/mq/"))
         self._answer(200, {})
@@ -87,6 +98,7 @@ class ApiStandIn(http.server.ThreadingHTTPServer):
         super().__init__(("127.0.0.1", 0), Handler)
         self.secrets = {}
         self.deleted = []
+        self.founded = {}  # These are the keys that Jobs have put into that ConfigMap.
         self._folder = folder
         self._answers = discovery()
         own = Authority(folder).issue("api")
@@ -110,6 +122,8 @@ class ApiStandIn(http.server.ThreadingHTTPServer):
         self.server_close()
 
     def find(self, path: str):
+        if path == FOUNDED and self.founded:
+            return {"data": self.founded}
         secret = self.secrets.get(path.removeprefix(f"{SECRETS}/"))
         if secret is not None:
             data = {key: base64.b64encode(text.encode()).decode() for key, text in secret.items()}

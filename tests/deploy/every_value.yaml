@@ -5,7 +5,7 @@ ordinals: {start: 1000000}
 image: {registry: "registry.example:5000", tag: "1.10", pullSecrets: ["no"]}
 auth: {existingSecret: "123", filesSecret: "8", rules: "# A comment: with a colon\n"}
 admin: {existingSecret: "true", jobTokenSecret: "12"}
-cluster: {existingSecret: "null", threeCopies: true, zoneLabel: topology.kubernetes.io/zone}
+cluster: {existingSecret: "null", copies: 5, threeCopies: true, zoneLabel: topology.kubernetes.io/zone}
 connectors: {existingSecret: "7"}
 edge:
   enabled: true

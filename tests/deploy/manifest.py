@@ -13,6 +13,8 @@ def variables_of(container: dict, pod: str, secrets: dict) -> dict:
             value = re.sub(r"\$\((\w+)\)", lambda name: values[name.group(1)], one["value"])
         elif "fieldRef" in one["valueFrom"]:
             value = pod
+        elif "configMapKeyRef" in one["valueFrom"]:
+            continue  # The key is optional, and missing at the first start.
         else:
             key = one["valueFrom"]["secretKeyRef"]
             value = secrets[key["name"]][key["key"]]

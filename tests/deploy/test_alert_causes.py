@@ -18,7 +18,7 @@ from clients.cluster.test_old_copies import committed_at_others
 from kit import mqtt_packets as mqtt
 from kit.broker import run
 from kit.certificates import Authority
-from kit.members import KEPT, SHARDS, Data, alone, copy_folder, events, lose_disk
+from kit.members import KEPT, SHARDS, Data, alone, copy_folder, events, lose_disk, steer
 from kit.paused_thread import paused_thread
 from kit.raw_client import RawClient
 from kit.small_disk import SmallDisk
@@ -164,7 +164,7 @@ class Causes(WatchedCluster):
     def test_three_copies_on_four_nodes_and_moves_to_a_dead_one(self):
         self.start_well()
         self.spread(*self.nodes)
-        fourth = self.start_fourth()
+        fourth = self.start_further()
         # Moves begin some seconds after the admission.
         self.wait(lambda: self.nodes[0].metric("godwit_cluster_replicas_to_move"), "moves to be due")
         fourth.kill()
@@ -174,6 +174,32 @@ class Causes(WatchedCluster):
         self.expect_end("GodwitMovesStuck", "GodwitNoNodeMayFail", "GodwitShardsWithoutLeader")
         for tile in ("godwit-cluster: Votes of a shard", "godwit-cluster: Leaderless shards"):
             self.until(lambda: self.color_of(TILES[tile]) == "green", f"{tile} to be well")
+
+    def test_five_copies_with_a_dead_node(self):
+        self.start_well()
+        self.wait_until_whole(self.start_further(), self.start_further())
+        self.until(lambda: steer(self.nodes[0], "copies", "5").returncode == 0, "five copies")
+        self.wait_until_settled(*self.nodes)
+        self.expect_end("GodwitOnlyOneNodeMayFail")
+        self._well_at = time.monotonic()
+        self.nodes[4].kill()
+        self.expect_alert("GodwitOnlyOneNodeMayFail")
+
+    def test_the_first_three_of_four_nodes_lose_their_disks(self):
+        self.start_well()
+        seeds, fourth = self.nodes[:], self.start_further()
+        self.wait_until_whole(fourth)
+        fourth.kill()
+        for node in seeds:
+            lose_disk(node)
+        self.configure(seeds[0], {"cluster.may_found": "false"})
+        self.start(*seeds)
+        self.expect_alert("GodwitFoundingForbidden")
+
+        self.restart(seeds[0], {"cluster.may_found": "true"})
+        self.wait_until_ready(*seeds)
+        fourth.start()
+        self.expect_alert("GodwitSecondCluster")
 
     def test_a_refused_reload_and_few_descriptors(self):
         second, config = self.nodes[1], self.folder / "godwit.toml"

@@ -196,6 +196,26 @@ class Alerts(unittest.TestCase):
             fleet.set_all(name, "godwit_cluster_failures_tolerated", value)
         self.expect(fleet, {5: [], 7: ["NoNodeMayFail job=godwit fingerprint=a"], 11: []})
 
+    def test_five_copies_ring_below_two_failures_and_a_copy_on_each_of_five_nodes_does_not(self):
+        fleet = Fleet(scrape_seconds=60)
+        for name, votes, to_move, tolerated in (
+                ("degraded", 52, 0, during(1, 20, 1, otherwise=2)), ("rolling", 65, 0, during(1, 9, 1, otherwise=2)),
+                ("growing", 39, during(1, 20, 130), 1), ("everywhere", 39, 0, 1), ("bare", 39, 0, during(1, 20, 0, otherwise=2))):
+            fleet.add(name, leads=(13, 13, 13, 13, 12))
+            for metric, value in {"cluster_copies": 5, "cluster_failures_tolerated": tolerated, "cluster_replicas_to_move": to_move,
+                                  "replicas condition=voting": votes, "replicas condition=following": 65 - votes}.items():
+                fleet.set_all(name, f"godwit_{metric}", value)
+        none = "NoNodeMayFail job=godwit fingerprint=bare"
+        one = [f"OnlyOneNodeMayFail job=godwit fingerprint={name}" for name in ("degraded", "growing")]
+        self.expect(fleet, {15: [none], 17: [none, *one], 21: []})
+
+    def test_forbidden_founding_and_a_second_cluster_ring_under_their_own_names(self):
+        fleet = Fleet().add("a").add("b")
+        fleet.nodes["a1"]["godwit_cluster_waiting reason=founding_forbidden"] = during(1, 6, 1)
+        fleet.nodes["b1"]["godwit_cluster_waiting reason=older_cluster"] = during(1, 6, 1)
+        second = "SecondCluster job=godwit instance=b1"
+        self.expect(fleet, {0.5: [], 1.5: [second], 5: [second, "FoundingForbidden job=godwit instance=a1"], 6.5: []})
+
     def test_moves_ring_if_they_stand_still_and_not_if_they_are_slow(self):
         fleet = Fleet().add("a", leads=[16] * 4).add("b", leads=[16] * 4).spread()
         fleet.set_all("a", "godwit_cluster_replicas_to_move", during(1, 35, 12))

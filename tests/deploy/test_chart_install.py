@@ -45,7 +45,7 @@ class Installation(unittest.TestCase):
         self.assertIn(f"Password: {self.api.secrets['godwit-credentials']['password']}\n", notes)
         manifest, notes = self.api.dry_run()
         self.assertNotIn("Password:", notes)
-        self.assertEqual([job["metadata"]["name"] for job in manifest.all("Job")], ["godwit-guard"])
+        self.assertNotIn("godwit-keygen", [job["metadata"]["name"] for job in manifest.all("Job")])
         self.assertNotIn("Password:", self.api.dry_run(side="client")[1])
 
     def test_a_secret_must_exist_and_have_its_key(self):

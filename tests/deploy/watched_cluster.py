@@ -73,7 +73,7 @@ class WatchedCluster(MembersTest):
 
     @classmethod
     def setUpClass(cls):
-        cls._ports = {name: [Ports(*reserve_ports(3)) for _ in range(NODES + 1)]  # The last is for a further node.
+        cls._ports = {name: [Ports(*reserve_ports(3)) for _ in range(NODES + 2)]  # Two are for further nodes.
                       for name in unittest.defaultTestLoader.getTestCaseNames(cls)}
         jobs = {name: [f"{HOST}:{one.http}" for one in ports] for name, ports in cls._ports.items()}
         folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="godwit-prometheus-")))
@@ -142,12 +142,12 @@ class WatchedCluster(MembersTest):
         self.wait_until_ready(edge)
         self.nodes.append(edge)
 
-    def start_fourth(self):
-        fourth = self._watch(self._cluster.all_nodes[NODES])
-        self.configure(fourth, SETTINGS)
-        fourth.start()
-        self.nodes.append(fourth)
-        return fourth
+    def start_further(self):
+        node = self._watch(self._cluster.all_nodes[len(self.nodes)])
+        self.configure(node, SETTINGS)
+        node.start()
+        self.nodes.append(node)
+        return node
 
     def launch(self, node, command, *flags):
         """Runs a client program at the node until the end of the test."""

@@ -79,6 +79,25 @@ class Release:
         """Returns the members, or the `edge_nodes`, as the first pod sees them."""
         return json.loads(page_of(self.pods()[0], "/cluster") or "{}").get(kind, [])
 
+    def wait_for_copies(self, copies: int) -> None:
+        """Waits until all pods see so many copies of each shard in their places."""
+        wanted = {"is_spread": True, "copies": copies, "replicas_to_move": 0, "failures_tolerated": copies // 2}
+        wait_until(lambda: all(wanted.items() <= view.items() for view in self.views()), f"{copies} copies", seconds=300)
+
+    def views(self) -> list[Object]:
+        return [json.loads("podIP" in pod["status"] and page_of(pod, "/cluster") or "{}") for pod in self.pods()]
+
+    def wait_until_founding_is_forbidden(self) -> None:
+        path = f"/api/v1/namespaces/{self.namespace}/configmaps/{self.name}-founded"
+        wait_until(lambda: self.cluster.api.get(path).get("data"), "the Job to forbid founding")
+
+    def destroy(self, pods: list[Object]) -> None:
+        """Kills the pods within their preStop hooks, and so before they drain, and deletes their volumes."""
+        self.kubectl("delete", "--wait=false", *(kind + pod["metadata"]["name"] for kind in ("pvc/data-", "pod/") for pod in pods))
+        for pod in pods:
+            [container] = pod["status"]["containerStatuses"]
+            self.cluster.machines[pod["spec"]["nodeName"]].kill(container["containerID"])
+
     def expect_no_crash(self) -> None:
         for pod in self.pods() + self.edge_pods():
             for container in pod["status"]["containerStatuses"]:

@@ -95,9 +95,47 @@ class Chart(unittest.TestCase):
         self.assertEqual(self.generated_secrets(), before)
         self.expect_message(2)
 
+    def test_five_copies_outlive_two_volumes_and_no_second_cluster_is_founded(self):
+        release = self.release
+        self.follow(release.install({"replicaCount": 5, "cluster.copies": 5, "config.storage.shards": 8, "preStopSeconds": 10}))
+        release.wait_until_ready(5)
+        release.wait_for_copies(5)
+        release.wait_until_founding_is_forbidden()
+        self.queue_message()
+        victims, disks = release.pods()[:2], {one["disk"] for one in release.members()}
+        release.destroy(victims)
+        release.wait_until_ready(5, without=victims)
+        release.wait_for_copies(5)
+        wait_until(lambda: len({one["disk"] for one in release.members()} - disks) == 2, "two new disks")
+        self.expect_message(1)
+
+        self.queue_message()
+        before = release.pods()
+        self.assertIn("at least 5", self.refusal_of(release.upgrade, {"replicaCount": 4}))
+        self.assertIn("five pods have to stay", self.refusal_of(release.upgrade, {"replicaCount": 3, "cluster.copies": 3}))
+        release.upgrade({"cluster.copies": 3})
+        release.wait_for_copies(3)
+        release.upgrade({"replicaCount": 3})
+        release.wait_until_ready()
+        self.assertEqual(ids_of(release.pods()), ids_of(before[:3]))
+        self.expect_message(2)
+
+        release.kubectl("scale", "statefulset/godwit", "--replicas=0")
+        release.kubectl("delete", "pvc", "--selector=app=godwit")
+        release.wait_until_ready(0)
+        release.kubectl("scale", "statefulset/godwit", "--replicas=3")
+        wait_until(lambda: [(view.get("waits_for") or {}).get("reason") for view in release.views()] == ["founding_forbidden"] * 3,
+                   "three empty nodes to refuse founding")
+        release.helm("uninstall")
+        release.wait_until_ready(0)
+        release.kubectl("delete", "pvc", "--selector=app=godwit")
+        self.follow(release.install())
+        release.wait_until_founding_is_forbidden()
+
     def test_a_backup_is_restored_as_its_page_says(self):
         self.follow(self.release.install())
         self.queue_message()
+        self.release.wait_until_founding_is_forbidden()
         section = (TOP / "docs/operations/backup.md").read_text().partition("## On Kubernetes")[2]
         prologue = f'cd "$0"; kubectl() {{ command kubectl --namespace {self.release.namespace} "$@"; }}'
         run("sh", "-ec", prologue + "".join(section.split("```")[1::2]), self.folder)
@@ -112,6 +150,7 @@ class Chart(unittest.TestCase):
             self.release.kubectl("wait", "job/godwit-keygen", "--for=condition=Complete", "--timeout=3m")
             self.release.kubectl("delete", "job/godwit-keygen")
             self.release.kubectl("rollout", "status", "statefulset/godwit")
+            self.release.wait_until_founding_is_forbidden()
             return self.generated_secrets(), ids_of(self.release.pods())
 
         self.assertEqual(synchronize(), synchronize())

@@ -11,7 +11,7 @@ tiles:
     all_nodes: true
     colors: {0: green, 1: orange, 2: red}
   - title: Leaderless shards
-    help: Their clients wait. Two voters of each shard have to run and reach each other.
+    help: Their clients wait. Most voters of each shard have to run and reach each other.
     query: >
       sum(clamp_min(
       max by (job, namespace, cluster, fingerprint) (0 * godwit_cluster_nodes + ignoring (fingerprint) group_left ()
@@ -20,7 +20,7 @@ tiles:
     all_nodes: true
     colors: {0: green, 1: red}
   - title: Votes of a shard
-    help: The mean number of a shard's votes that are on running nodes. Below 3, do not stop a node. The five votes of a large cluster's meta group raise it a little. A cluster of two has 1. A node alone is not counted.
+    help: The mean number of a shard's votes that are on running nodes. Below 3, or below 5 with five copies, do not stop a node. The five votes of a large cluster's meta group raise it a little. A cluster of two has 1. A node alone is not counted.
     query: >
       round(min(sum by (job, namespace, cluster, fingerprint) (
       0 * (godwit_cluster_nodes and ignoring (fingerprint) godwit_peers_up) + ignoring (fingerprint) group_left ()
@@ -94,21 +94,22 @@ rows:
 
   Votes and replicas:
     - title: Nodes that may fail now
-      help: So many further nodes may fail, whichever they are, while every shard keeps a majority. At 0, do not stop one.
+      help: So many further nodes may fail, whichever they are, while every shard keeps a majority. It should be 1, or 2 after `godwit cluster copies 5`. At 0, do not stop one.
       all_nodes: true
       lines:
         may fail: min(max by (job, namespace, cluster, fingerprint) (0 * godwit_cluster_nodes + ignoring (fingerprint) group_left () godwit_cluster_failures_tolerated))
+        copies: min(max by (job, namespace, cluster, fingerprint) (0 * godwit_cluster_nodes + ignoring (fingerprint) group_left () godwit_cluster_copies))
     - title: Replicas to move
-      help: With three copies of each shard, replicas move when a node comes, is removed or stays dead. If the line stays level above 0, see what the change waits for.
+      help: With three or five copies of each shard, replicas move when a node comes, is removed or stays dead. If the line stays level above 0, see what the change waits for.
       all_nodes: true
       lines:
         to move: sum(max by (job, namespace, cluster, fingerprint) (0 * godwit_cluster_nodes + ignoring (fingerprint) group_left () godwit_cluster_replicas_to_move))
     - title: Shards held
-      help: A node has all shards, or with three copies its share of them. The nodes of a smaller zone have more.
+      help: A node has all shards, or with three or five copies its share of them. The nodes of a smaller zone have more.
       lines:
         "{{instance}}": godwit_shards unless godwit_node_is_edge == 1
     - title: Votes
-      help: Each shard has three votes, and the meta group three to five. They leave a node that is away for long; with a copy on every node, also one that stops.
+      help: Each shard has three votes, or five with five copies, and the meta group three to five. They leave a node that is away for long; with a copy on every node, also one that stops.
       stacked: true
       lines:
         "{{instance}}": godwit_replicas{condition="voting"}

@@ -14,6 +14,9 @@ read_cluster() {
 
 shows() { printf %s "$page" | grep -q "$1"; }
 
+# Five nodes with a copy on each show five copies too, but only three of them vote.
+keeps_copies() { shows '"is_spread":true' && shows "\"copies\":$1"; }
+
 # Takes a route below cluster/, and JSON. Fails with the reason in $answer unless the node agrees.
 ask() {
   answer=$(echo "Authorization: Bearer $(cat "$TOKEN_FILE")" |

@@ -5,39 +5,22 @@
 #
 # Kubernetes renews the pods from the last to the first. It waits for those that it has passed, but
 # neither for those with lower numbers nor for those that are scaled away.
+#
+# This script follows ask_kubernetes.sh.
+# shellcheck disable=SC2034,SC2154
 set -eu
 
-host=$KUBERNETES_SERVICE_HOST
-case $host in *:*) host="[$host]" ;; esac
-
-# Sets $object to one line of JSON, or to nothing if there is no such object. A method may follow
-# the API and the path.
-fetch() {
-  # The token goes through a pipe, so that the list of processes does not show it.
-  object=$(echo "Authorization: Bearer $(cat "$ACCOUNT/token")" |
-    curl --silent --show-error --max-time 20 --noproxy '*' --cacert "$ACCOUNT/ca.crt" \
-      --request "${3:-GET}" --header @- --write-out ' %{http_code}' \
-      "https://$host:$KUBERNETES_SERVICE_PORT/$1/namespaces/$NAMESPACE/$2?pretty=false") || true
-  case ${object##* } in
-    200 | 202) ;;
-    404) object= ;;
-    *) harm="$2 cannot be read: $object" && return 1 ;;
-  esac
-}
-
-# Quotes within JSON's texts are escaped, so these patterns match nothing in an annotation.
-has() { printf %s "$object" | grep -q "$1"; }
-first() { printf %s "$object" | grep -o "\"$1\":$2" | sed 's/.*://; s/"//g; q'; }
 is_ready() { has '"type":"Ready",[^}]*"status":"True"' && ! has '"deletionTimestamp":"'; }
 
 # Sets $harm to what the change would do now. Sets $next if an earlier rollout has yet to stop that
-# ready pod.
+# ready pod, and $restarts if the change restarts one.
 look() {
-  harm='' next='' down=''
+  harm='' next='' down='' restarts=''
   fetch apis/apps/v1 "statefulsets/$SET" && [ "$object" ] || return 0
   count=$(first replicas '[0-9]\+')
   revision=$(first updateRevision '"[^"]*')
   template=$(first checksum/pod '"[^"]*')
+  copies_before=$(first godwit/copies '"[^"]*')
   held=$(first partition '[0-9]\+')
   if has '"type":"OnDelete"'; then held=$count; fi
 
@@ -59,6 +42,7 @@ look() {
       elif [ "$count" -gt "$REPLICAS" ]; then
         harm="it would restart $pod while others are removed; change replicaCount alone first"
       fi
+      restarts=true
     fi
   done
 }

@@ -9,7 +9,7 @@ STALL_SECONDS=1800
 
 refuse() {
   echo "The change is refused: $1."
-  echo "With three copies of each shard, a pod may go only after its node is removed."
+  echo "With three or five copies of each shard, a pod may go only after its node is removed."
   for pod in $members; do
     echo "  kubectl -n $NAMESPACE exec $SET-$START -c godwit -- godwit cluster remove $pod &&"
     echo "    kubectl -n $NAMESPACE delete pvc data-$pod --wait=false"

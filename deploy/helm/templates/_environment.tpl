@@ -107,6 +107,11 @@ Version 0.2 ignores these variables, but would refuse the options in its file.
   value: "{{ join ":7000 " $founders }}:7000"
 - name: GODWIT_CLUSTER__ID
   valueFrom: {secretKeyRef: {name: {{ quote $secrets.cluster.name }}, key: id}}
+{{- if include "godwit.founding" . }}
+- name: GODWIT_CLUSTER__MAY_FOUND
+  valueFrom:
+    configMapKeyRef: {name: {{ include "godwit.name" (list . "founded") | quote }}, key: {{ include "godwit.foundingKey" . | quote }}, optional: true}
+{{- end }}
 {{- with .Values.cluster.zoneLabel }}
 - name: GODWIT_CLUSTER__ZONE
   valueFrom: {fieldRef: {fieldPath: {{ printf "metadata.labels['%s']" . | quote }}}}

@@ -30,6 +30,11 @@ securityContext: {{- toYaml .Values.securityContext | nindent 2 }}
 terminationMessagePolicy: FallbackToLogsOnError
 {{- end -}}
 
+{{/* Returns nothing unless the image's tag names a version without five copies and cluster.may_found. */}}
+{{- define "godwit.isBeforeLevelFour" -}}
+  {{- if regexMatch `^v?0\.[1-3]\b` .Values.image.tag }}true{{ end -}}
+{{- end -}}
+
 {{/* Keeps the nodes of one kind apart. */}}
 {{- define "godwit.placement" -}}
   {{- $nodes := dict "labelSelector" (dict "matchLabels" (include "godwit.ownSelector" . | fromYaml)) -}}

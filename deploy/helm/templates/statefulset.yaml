@@ -1,7 +1,7 @@
 {{- $annotations := merge (dict "checksum/pod" (include "godwit.nodePodChecksum" .)) (.Values.statefulSetAnnotations | default dict) }}
-{{- /* A cluster keeps three copies when it shrinks, so later upgrades have to know. */}}
+{{- /* A cluster keeps its copies when it shrinks, so later upgrades have to know. */}}
 {{- if include "godwit.isKnownAsSpread" . }}
-  {{- $_ := set $annotations "godwit/copies" "3" }}
+  {{- $_ := set $annotations "godwit/copies" (include "godwit.copies" .) }}
 {{- end }}
 apiVersion: apps/v1
 kind: StatefulSet

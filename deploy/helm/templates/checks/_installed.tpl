@@ -15,7 +15,7 @@ isSettled: {{ and
     (eq (dig "status" "observedGeneration" -1 . | int) (int .metadata.generation))
     (eq (dig "status" "readyReplicas" 0 . | int) (int .spec.replicas))
     (eq (dig "status" "updatedReplicas" 0 . | int) (int .spec.replicas)) }}
-isSpread: {{ dig "annotations" "godwit/copies" "" .metadata | eq "3" }}
+copies: {{ dig "annotations" "godwit/copies" "" .metadata | int }}
 isCluster: {{ toJson .spec.template.spec.containers | contains "GODWIT_CLUSTER__MEMBERS" }}
 {{- end }}
 {{- end -}}

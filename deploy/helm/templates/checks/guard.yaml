@@ -24,9 +24,10 @@ up. It may only read the StatefulSet and its pods, and delete the claims beyond 
 {{- $account := .Values.serviceAccount.create | ternary $name (include "godwit.serviceAccountName" .) }}
 {{- $strategy := .Values.updateStrategy | default dict }}
 {{- $partition := eq ($strategy.type | default "") "OnDelete" | ternary .Values.replicaCount ($strategy.rollingUpdate).partition }}
-{{- /* An upgrade needs no Job if Helm sees that all pods are ready, and that all stay. */}}
+{{- /* An upgrade needs no Job if Helm sees that all pods are ready, that all stay, and no five copies. */}}
 {{- $installed := include "godwit.installed" . | fromYaml }}
-{{- $isHarmless := and (eq (toString $installed.isSettled) "true") (le (int $installed.replicas) (int .Values.replicaCount)) }}
+{{- $isHarmless := and (eq (toString $installed.isSettled) "true") (le (int $installed.replicas) (int .Values.replicaCount))
+    (not (include "godwit.hadFiveCopies" .)) }}
 {{- /* A rule without names would hold for all claims. */}}
 {{- $deletesClaims := and (dig "deleteClaims" true $guard) (lt (int .Values.replicaCount) 32) }}
 {{- $events := $isHarmless | ternary "pre-rollback" "pre-upgrade,pre-rollback" }}
@@ -90,7 +91,7 @@ spec:
             - sh
             - -c
             - |
-              {{- range list "guard_rollout" "ask_nodes" "remove_nodes" }}
+              {{- range list "ask_kubernetes" "guard_rollout" "ask_nodes" "guard_copies" "remove_nodes" }}
               {{- $.Files.Get (printf "files/%s.sh" .) | trim | nindent 14 }}
               {{- end }}
           env:

@@ -1,4 +1,4 @@
-{{- /* Refuses what would harm a cluster with three copies of each shard, or keep its nodes out. */}}
+{{- /* Refuses what would harm a cluster with three or five copies of each shard, or keep its nodes out. */}}
 {{- $count := int .Values.replicaCount }}
 {{- $before := int (include "godwit.installed" . | fromYaml).replicas }}
 
@@ -11,13 +11,27 @@
       "Otherwise run `godwit cluster copies 3` in a pod.") }}
 {{- end }}
 
+{{- if include "godwit.wantsFiveCopies" . }}
+  {{- if lt $count 5 }}
+    {{- fail "cluster.copies=5 needs a replicaCount of at least 5." }}
+  {{- else if include "godwit.isBeforeLevelFour" . }}
+    {{- fail "cluster.copies=5 needs an image of version 0.4.0 or later." }}
+  {{- else if not (include "godwit.jobTokenSecret" .) }}
+    {{- fail (cat "cluster.copies=5 needs the generated token or admin.jobTokenSecret, and an API without TLS."
+        "Otherwise run `godwit cluster copies 5` in a pod.") }}
+  {{- end }}
+{{- else if and (include "godwit.hadFiveCopies" .) (lt $count 5) }}
+  {{- fail (cat "This cluster keeps five copies of each shard, so five pods have to stay."
+      "Upgrade with cluster.copies=3 first, and lower replicaCount afterwards.") }}
+{{- end }}
+
 {{- if and .Values.admin.jobTokenSecret (not .Values.admin.existingSecret) }}
   {{- fail "admin.jobTokenSecret needs admin.existingSecret, by which the nodes know that token." }}
 {{- end }}
 
 {{- if include "godwit.isKnownAsSpread" . }}
   {{- if eq .Values.persistence.retention.whenScaled "Delete" }}
-    {{- fail (cat "With three copies of each shard, persistence.retention.whenScaled must be Retain:"
+    {{- fail (cat "With three or five copies of each shard, persistence.retention.whenScaled must be Retain:"
         "one `kubectl scale` could delete all copies of a shard.") }}
   {{- end }}
 

@@ -6,6 +6,10 @@
       "Two nodes cannot found a cluster, and a cluster has at most 32.") }}
 {{- end }}
 
+{{- if and (eq (toString .Values.cluster.founding) "never") (include "godwit.isBeforeLevelFour" .) }}
+  {{- fail "cluster.founding=never needs an image of version 0.4.0 or later." }}
+{{- end }}
+
 {{- $stopSeconds := add .Values.preStopSeconds (dig "drain_seconds" 10 $config) }}
 {{- if le (int64 .Values.terminationGracePeriodSeconds) $stopSeconds }}
   {{- fail (cat "terminationGracePeriodSeconds must be above" $stopSeconds

@@ -1,12 +1,17 @@
-{{- /* This Job turns the cluster over to three copies. It has the guard's labels, which the NetworkPolicy admits. */}}
-{{- if .Values.cluster.threeCopies }}
+{{- /*
+This Job sets the number of copies. It has the guard's labels, which the NetworkPolicy admits. The
+way back from five is the guard's if there is one, because that needs no `lookup`.
+*/}}
+{{- $wantsFive := include "godwit.wantsFiveCopies" . }}
+{{- $goesBack := and (include "godwit.hadFiveCopies" .) (not (dig "enabled" true (.Values.rolloutGuard | default dict))) }}
+{{- if or .Values.cluster.threeCopies $wantsFive $goesBack }}
 apiVersion: batch/v1
 kind: Job
 {{ include "godwit.metadata" (dict "root" .
     "name" (include "godwit.name" (list . "copies"))
     "component" "guard"
     "annotations" (dict
-        "helm.sh/hook" "post-install,post-upgrade"
+        "helm.sh/hook" (print "post-install,post-upgrade" (empty $wantsFive | ternary "" ",post-rollback"))
         "helm.sh/hook-output-log-policy" "hook-failed"
         "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded")) }}
 spec:
