@@ -35,6 +35,7 @@ enum class Mutant : std::uint32_t {
   kAdmitsOutdatedEdge = 661,       // An edge node is admitted that does not know the level.
   kFoundsAlthoughForbidden = 722,  // Empty seeds ignore that founding is forbidden.
   kNeverYields = 723,              // A second cluster goes on beside the first.
+  kMetaHasThreeOfFive = 724,       // With five copies, the meta group has three voters.
 };
 
 }  // namespace godwit::membership

@@ -336,6 +336,10 @@ class Planner {
   // A spread cluster admits all applicants together, and any other one at a time.
   [[nodiscard]] std::optional<State> add_nodes() {
     const std::vector<Address> addresses = applicants();
+    // No copy is dropped on the way from a copy on every node to five.
+    if (!state_.is_spread() && due_copies(state_, peers_) && has_nodes_to_spread(state_)) {
+      return with_copies(kMostVoters);
+    }
     if (is_due_to_spread(addresses.size())) {
       return with_ring(state_);
     }
@@ -402,10 +406,16 @@ class Planner {
     return next;
   }
 
+  [[nodiscard]] State with_copies(std::size_t copies) const {
+    State next = state_;
+    next.copies = copies;
+    return with_ring(std::move(next));
+  }
+
   [[nodiscard]] bool is_due_to_spread(std::size_t applicants) const {
     const auto asks = [&](const Node& node) {
       const Report* report = report_of(state_, peers_, node);
-      return report != nullptr && report->needs_spread;
+      return report != nullptr && report->needs_spread && report->wanted_copies != kMostVoters;
     };
     return !state_.is_spread() && state_.has(Feature::kSpread) &&
            (state_.nodes.size() + applicants > kEverywhereNodesMax ||
@@ -418,9 +428,7 @@ class Planner {
       return std::nullopt;
     }
     if (const auto copies = due_copies(state_, peers_)) {
-      State next = state_;
-      next.copies = *copies;
-      return with_ring(std::move(next));
+      return with_copies(*copies);
     }
     if (has_stale_ring(state_, peers_)) {
       return with_ring(state_);

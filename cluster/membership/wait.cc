@@ -21,11 +21,11 @@ constexpr std::array<ObstacleText, kObstacles> kObstacleTexts{{
     {"outdated",
      " runs an earlier version of Godwit, which does not know this change. Upgrade it."},
     {"empty",
-     " has an empty directory too, so no majority has the data. Start one of the two nodes with "
-     "the volume that it had. If both are lost, follow \"Recover from a lost majority\" in "
+     " has an empty directory too, so no majority has the data. Start each empty node with "
+     "the volume that it had. If those are lost, follow \"Recover from a lost majority\" in "
      "docs/operations/backup.md."},
     {"incomplete",
-     " lacks a replica too, so a shard has no majority. If that lasts, start one of the two nodes "
+     " lacks a replica too, so a shard has no majority. If that lasts, start one of these nodes "
      "with its directory as it was before the damage. Otherwise follow \"Recover from a lost "
      "majority\" in docs/operations/backup.md."},
     {"still_runs",
@@ -42,7 +42,7 @@ constexpr std::array<ObstacleText, kObstacles> kObstacleTexts{{
      " has the remains of a damaged store, so no new cluster is founded. Start the other nodes "
      "with the volumes that they had; to begin without the data, empty that directory."},
     {"behind",
-     " has not caught up yet, so only one node is known to have everything. The change follows "
+     " has not caught up yet, so no majority is known to have everything. The change follows "
      "when it has."},
     {"full",
      " is not admitted, because a cluster has at most five nodes while each has a copy of "
@@ -77,7 +77,7 @@ constexpr std::array<ObstacleText, kObstacles> kObstacleTexts{{
      " belongs to an older cluster with the same cluster.id. This one was founded from empty "
      "directories, and serves no client meanwhile. Delete nothing. Start the nodes of "
      "cluster.members with the volumes that they had. If the new cluster is the right one, stop "
-     "that node or give it an empty directory."},
+     "that node, or set cluster.may_found = false on all nodes of the new one."},
 }};
 
 }  // namespace

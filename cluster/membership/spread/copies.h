@@ -18,7 +18,7 @@ enum class CopiesRefusal : std::uint8_t { kTooFew, kZones };
 // Judges by the nodes that are fit, apart from `without`. The feature level does not matter here.
 [[nodiscard]] std::optional<CopiesRefusal> hindrance_of_five(const State& state, const Peers& peers,
                                                              NodeId without = {});
-// Returns the other number of copies for which a member asks, if the spread cluster can keep it.
+// Returns the other number of copies for which a member asks, if the cluster can keep it.
 [[nodiscard]] std::optional<std::size_t> due_copies(const State& state, const Peers& peers);
 // Returns sentences that tell an operator what to do.
 [[nodiscard]] std::string_view describe(CopiesRefusal refusal);

@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "cluster/membership/mutant.h"
 #include "cluster/membership/spread/ring.h"
 #include "cluster/membership/voters/votes.h"
 
@@ -135,6 +136,9 @@ Seats seats_of_meta_group(const State& state, const Ring& ring, std::vector<Seat
   std::vector<Seats> choices = ring.neighbourhoods(kMostVoters);
   if (choices.empty()) {
     choices = ring.sets_for_shards();
+  }
+  if (state.copies == kMostVoters && planted(Mutant::kMetaHasThreeOfFive)) {
+    choices = ring.neighbourhoods(kVoters);
   }
   const Seats held = ring.seats_of(state.placement.at(kMetaGroup.value()).members());
   used.push_back(0);

@@ -5,6 +5,16 @@
 
 namespace godwit::membership {
 
+namespace {
+
+// A report from before the placement calls the group settled, but its new voter still follows.
+bool awaits_change(const Report& voter, std::size_t group) {
+  return voter.replicas.at(group) == Condition::kFollows ||
+         std::ranges::count(voter.unsettled, raft::GroupId(static_cast<std::uint32_t>(group))) > 0;
+}
+
+}  // namespace
+
 std::size_t failures_tolerated(const State& state, const Peers& peers) {
   std::map<NodeId, const Report*> reports;
   for (const Node& node : state.nodes) {
@@ -19,9 +29,7 @@ std::size_t failures_tolerated(const State& state, const Peers& peers) {
       running +=
           report != nullptr && !report->is_stopping && is_whole(report->replicas.at(group)) ? 1 : 0;
       // Until a change is committed, the group may still have four voters.
-      if (report != nullptr &&
-          std::ranges::count(report->unsettled, raft::GroupId(static_cast<std::uint32_t>(group))) >
-              0) {
+      if (report != nullptr && awaits_change(*report, group)) {
         least = std::min<std::size_t>(least, 1);
       }
     }
