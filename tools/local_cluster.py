@@ -211,7 +211,7 @@ class Console:
     """Says when a node ends or is ready again, and obeys the lines of standard input."""
 
     COMMANDS = ("Type `kill 2` or `stop 2` to end node 2, `start 2` to start it again, `start 4` to add a "
-                "node, `remove 4` to take it out, `copies 3` to keep three copies of each shard, "
+                "node, `remove 4` to take it out, `copies 3` or `copies 5` for the copies of each shard, "
                 "`rebalance` to spread the clients, `status` to see all.")
 
     def __init__(self, godwit: str, nodes: list[Node]) -> None:
@@ -258,7 +258,7 @@ class Console:
 
     def _obey(self, words: list[str]) -> None:
         node = self._nodes.get(words[1]) if len(words) == 2 else None
-        if words in (["status"], ["rebalance"], ["copies", "3"]):
+        if words in (["status"], ["rebalance"], ["copies", "3"], ["copies", "5"]):
             self._ask_cluster(words)
         elif node and words[0] == "remove":
             self._ask_cluster(["remove", node.address], but=node)

@@ -91,13 +91,22 @@ struct ClusterFacts {
   std::uint64_t replicas_to_move = 0;
 };
 
-inline constexpr std::uint32_t kCopies = 3;
-inline constexpr const char* kOnlyThreeCopies =
-    "The number of copies can only be set to 3, and there is no way back to a copy on every node.";
+inline constexpr std::uint32_t kThreeCopies = 3;
+inline constexpr std::uint32_t kFiveCopies = 5;
+inline constexpr const char* kOnlyThreeOrFiveCopies =
+    "The number of copies can only be set to 3 or 5, and there is no way back to a copy on every "
+    "node.";
+
+[[nodiscard]] constexpr bool is_choice_of_copies(std::uint64_t copies) {
+  return copies == kThreeCopies || copies == kFiveCopies;
+}
+[[nodiscard]] inline std::string copies_in_words(std::uint64_t copies) {
+  return copies == kFiveCopies ? "five copies" : "three copies";
+}
 
 struct CopiesSet {
   std::uint32_t copies = 0;
-  bool changed = false;  // Every node had every shard before this request.
+  bool changed = false;  // The cluster was not spread before, or had another number.
   std::uint64_t replicas_to_move = 0;
   std::string message;
 };

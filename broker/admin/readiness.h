@@ -18,6 +18,9 @@ enum class Readiness : std::uint8_t {
   kFormerNode,   // This node has started while one that is no member any more still owns sessions.
   kDiskSpace,    // This node lacks disk space for publishes that the other nodes would accept.
   kRebalancing,  // This node sends clients away, and a load balancer must not bring them back.
+  // These two stand for the membership::Obstacle of the same name.
+  kFoundingForbidden,
+  kOlderCluster,
   kStopping,
 };
 
@@ -41,6 +44,9 @@ inline constexpr std::array kNotReady{
     NotReady{Readiness::kDiskSpace, "disk_space",
              "the disk is nearly full, and other nodes have room"},
     NotReady{Readiness::kRebalancing, "rebalancing", "moving clients to other nodes"},
+    NotReady{Readiness::kFoundingForbidden, "founding_forbidden",
+             "the first three nodes are empty, and cluster.may_found is false"},
+    NotReady{Readiness::kOlderCluster, "older_cluster", "an older cluster has the same cluster.id"},
     NotReady{Readiness::kStopping, "stopping", "stopping"},
 };
 

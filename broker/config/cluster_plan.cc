@@ -48,6 +48,7 @@ ClusterPlan plan_of(const ClusterConfig& config) {
     plan.zone = config.zone;
     plan.patience = std::chrono::seconds(config.replace_after_seconds);
     plan.recopy_patience = std::chrono::seconds(config.recopy_after_seconds);
+    plan.may_found = config.may_found;
     plan.cluster = storage::rocks::id_from_text(config.id).value();
   }
   return plan;

@@ -30,6 +30,7 @@ struct ClusterPlan {
   Duration patience = std::chrono::minutes(1);  // See membership::Self.
   bool is_edge = false;
   Duration recopy_patience = std::chrono::minutes(10);  // See membership::Self.
+  bool may_found = true;
 
   [[nodiscard]] bool is_alone() const { return !cluster.has_value(); }
 };

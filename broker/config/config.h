@@ -177,6 +177,7 @@ struct ClusterConfig {
   std::string zone;
   std::uint32_t replace_after_seconds = 60;
   std::uint32_t recopy_after_seconds = 600;
+  bool may_found = true;
   std::uint32_t lease_milliseconds = 5000;
   std::string client_address;
   std::uint32_t rebalance_per_second = 50;

@@ -114,7 +114,7 @@ class Host {
 
   // Returns all members, sorted by name. This node is always among them.
   [[nodiscard]] virtual std::vector<Member> members() const = 0;
-  // Returns whether each shard has three copies, so that a storage node may lack it.
+  // Returns whether each shard has three or five copies, so that a storage node may lack it.
   [[nodiscard]] virtual bool is_spread() const = 0;
   // Returns the names of the nodes that should have a replica, the most promising one first.
   [[nodiscard]] virtual std::vector<std::string> holders_of(ShardId shard) const = 0;
@@ -137,8 +137,10 @@ class Host {
   // Begins to raise the feature level, if that is possible and still needed. It may sync a file.
   // Call it only during `on_shard`, and repeat it until it is done.
   [[nodiscard]] virtual LevelRise raise_level(std::uint32_t target) = 0;
-  // Asks the cluster for three copies of each shard. No reply comes.
-  virtual void ask_for_copies() = 0;
+  // Returns why the members cannot keep five copies now, or an empty text.
+  [[nodiscard]] virtual std::string hindrance_of_five_copies() const = 0;
+  // Asks the cluster for so many copies of each shard. No reply comes.
+  virtual void ask_for_copies(std::uint32_t copies) = 0;
 
   // --- only on the service thread ----------------------------------------------------------------
 

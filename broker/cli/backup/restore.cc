@@ -231,7 +231,8 @@ int run_command(const RestoreCommand& command) {
   fmt::print(
       "{} has the backup of {}. Its node needs storage.shards = {}. For a cluster, "
       "cluster.id is in the line \"cluster\" of the file FORMAT there.\n"
-      "Up to five nodes will each copy all of it, until you run `godwit cluster copies 3`.\n",
+      "Up to five nodes will each copy all of it, until you run `godwit cluster copies 3`.\n"
+      "A shard will have three voters. For five, run `godwit cluster copies 5` instead.\n",
       command.directory, made_at(*header), count);
   const auto written = write_access_files(*files, command.access_files);
   return written ? os::kExitOk : complain(written.error().text);

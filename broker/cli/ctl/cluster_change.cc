@@ -26,6 +26,8 @@ namespace godwit::cli {
 namespace {
 
 constexpr Duration kPollInterval = std::chrono::milliseconds(200);
+// Behind a load balancer, a page may come from a node that has yet to learn of a change.
+constexpr Duration kStalePageMax = std::chrono::seconds(10);
 
 constexpr const char* kEarlierVersion =
     "this node runs an earlier version, which does not know the command. Upgrade all nodes first.";
@@ -123,7 +125,7 @@ struct RemovalWatch {
 };
 
 // The placement has reached its goal before the nodes have acted on it, so their reports count too.
-Progress step_to_three_copies(const admin::ClusterFacts& page, MoveEstimate& estimate) {
+Progress step_to_copies(const admin::ClusterFacts& page, MoveEstimate& estimate) {
   const auto is_settled = [](const admin::MemberFacts& node) {
     return node.shards.find_first_not_of("Lv.") == std::string::npos &&
            (!node.replicas || node.replicas->following + node.replicas->copying == 0);
@@ -140,7 +142,12 @@ Progress step_to_three_copies(const admin::ClusterFacts& page, MoveEstimate& est
     return {fmt::format("{} ({}) has yet to confirm its replicas.{}", late->address, late->state,
                         wait)};
   }
-  return {"Each shard has three copies, and all are in their places.", os::kExitOk};
+  if (page.copies == admin::kFiveCopies && page.failures_tolerated.value_or(0) < page.copies / 2) {
+    return {"Not all shards have confirmed five voters yet." + wait};
+  }
+  return {
+      "Each shard has " + admin::copies_in_words(page.copies) + ", and all are in their places.",
+      os::kExitOk};
 }
 
 // A RebalanceWatch reads from the pages of a node what a rebalance achieves.
@@ -281,8 +288,8 @@ int run_command(const ClusterRebalanceCommand& command) {
 }
 
 int run_command(const ClusterCopiesCommand& command) {
-  if (command.copies != admin::kCopies) {
-    return config::report({Error{admin::kOnlyThreeCopies}});
+  if (!admin::is_choice_of_copies(command.copies)) {
+    return config::report({Error{admin::kOnlyThreeOrFiveCopies}});
   }
   const auto node = RunningNode::find(command.sources, command.directory, command.remote);
   if (!node) {
@@ -297,8 +304,18 @@ int run_command(const ClusterCopiesCommand& command) {
     fmt::print("{}\n", cell_of(*answer, "message"));
   }
   MoveEstimate estimate;
+  Instant agreed_at = os::BootClock().now();
   const auto exit_code = follow(*node, [&](const admin::ClusterFacts& page) {
-    const Progress progress = step_to_three_copies(page, estimate);
+    const Instant now = os::BootClock().now();
+    if (page.is_spread && page.copies != command.copies) {
+      return now < agreed_at + kStalePageMax
+                 ? Progress()
+                 : Progress{"another command has asked for " + admin::copies_in_words(page.copies) +
+                                " meanwhile.",
+                            os::kExitFailure};
+    }
+    agreed_at = now;
+    const Progress progress = step_to_copies(page, estimate);
     return Progress{command.json ? "" : progress.line, progress.exit_code};
   });
   if (!exit_code) {

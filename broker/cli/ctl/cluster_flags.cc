@@ -20,9 +20,8 @@ constexpr const char* kStatusFooter =
     "\n\nExit codes: 0 done, 1 the node did not answer or the output could not be written, 2 the "
     "command line is wrong, 7 a node is down or not ready, 8 a shard has no leader.";
 constexpr const char* kRemoveFooter =
-    "Other nodes become voters in its place, and the node sends its clients away and ends. With "
-    "three "
-    "copies of each shard, its replicas move first, and several nodes can be removed at once. A "
+    "Other nodes become voters in its place, and the node sends its clients away and ends. In "
+    "a spread cluster, its replicas move first, and several nodes can be removed at once. A "
     "node that is down "
     "can be removed too. Its directory is refused from then on. The removal goes on if this "
     "command is interrupted."
@@ -42,7 +41,9 @@ constexpr const char* kRaiseLevelFooter =
     "or the configuration is wrong.";
 constexpr const char* kCopiesFooter =
     "Spreads the shards over the storage nodes while the cluster serves, so that it can grow to 32 "
-    "of them. It raises the feature level first, and there is no way back from either step. The "
+    "of them. It raises the feature level first, and there is no way back from either step. "
+    "Five copies outlive the loss of any two nodes, and need five. The number can be changed "
+    "again. The "
     "command ends when all replicas are in their places. The moves go on if it is interrupted, "
     "and it can be repeated."
     "\n\nExit codes: 0 done, 1 refused or not confirmed, or no node answered, 2 the command line "
@@ -57,7 +58,7 @@ class ClusterSubcommand final : public Subcommand {
         rebalance_(*app_.add_subcommand("rebalance", "Spread the clients evenly over the nodes")),
         raise_level_(
             *app_.add_subcommand("raise-level", "Complete an upgrade, and give up the way back")),
-        copies_(*app_.add_subcommand("copies", "Keep three copies of each shard, for good")) {
+        copies_(*app_.add_subcommand("copies", "Keep three or five copies of each shard")) {
     app_.require_subcommand(1);
     app_.footer(kClusterFooter);
 
@@ -98,7 +99,7 @@ class ClusterSubcommand final : public Subcommand {
                    raise_level_command_.remote);
 
     copies_.footer(kCopiesFooter);
-    copies_.add_option("number", copies_command_.copies, "The number of copies, which must be 3")
+    copies_.add_option("number", copies_command_.copies, "The number of copies: 3 or 5")
         ->type_name("N")
         ->required();
     copies_.add_flag("--json", copies_command_.json, "Print only the result, as JSON");

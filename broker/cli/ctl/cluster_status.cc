@@ -131,9 +131,9 @@ std::string copies_lines(const admin::ClusterFacts& page) {
     return {};
   }
   const std::uint64_t nodes = page.failures_tolerated.value_or(0);
-  std::string lines =
-      fmt::format("The cluster keeps three copies of each shard. {} may fail now.\n",
-                  nodes == 0 ? "No node" : fmt::format("Any {} of the nodes", nodes));
+  std::string lines = fmt::format(
+      "The cluster keeps {} of each shard. {} may fail now.\n", admin::copies_in_words(page.copies),
+      nodes == 0 ? "No node" : fmt::format("Any {} of the nodes", nodes));
   if (page.replicas_to_move > 0) {
     lines += fmt::format("Replicas still to move: {}.\n", page.replicas_to_move);
   }

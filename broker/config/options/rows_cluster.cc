@@ -111,10 +111,19 @@ constexpr std::array kClusterRows = {
         .type = OptionType::kSeconds,
         .min = 1,
         .max = 604'800,
-        .help = "With three copies of each shard on four or more nodes: how long a node may be "
-                "away before its replicas are copied anew to other nodes. Its shards have two "
-                "copies until then. Choose more than a restart takes, and the same on all nodes.",
+        .help = "In a spread cluster with more nodes than copies: how long a node may be away "
+                "before its replicas are copied anew to other nodes. Its shards lack a copy until "
+                "then. Choose more than a restart takes, and the same on all nodes.",
         .field = OPTION_FIELD(config.cluster.recopy_after_seconds),
+    },
+    Option{
+        .name = "cluster.may_found",
+        .type = OptionType::kBoolean,
+        .help =
+            "Whether the nodes of `cluster.members` may found a cluster when all three are empty. "
+            "Set it to false on all nodes after the first start, so that lost volumes never lead "
+            "to a second cluster. A node with data, such as a restored backup, still founds one.",
+        .field = OPTION_FIELD(config.cluster.may_found),
     },
     Option{
         .name = "cluster.lease_milliseconds",

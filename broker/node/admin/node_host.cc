@@ -8,6 +8,7 @@
 #include "broker/access/crypto/password_hasher.h"
 #include "broker/access/crypto/scram_hasher.h"
 #include "broker/admin/api/route.h"
+#include "cluster/membership/spread/copies.h"
 
 namespace godwit::node {
 namespace {
@@ -135,8 +136,16 @@ std::vector<std::string> NodeHost::holders_of(ShardId shard) const {
   return names;
 }
 
-void NodeHost::ask_for_copies() {
-  needs_.shards.post([](shard_server::ShardServer& server) { server.members().ask_for_copies(); });
+std::string NodeHost::hindrance_of_five_copies() const {
+  const auto known = needs_.shards.cluster().snapshot();
+  const auto refusal = known->state ? membership::hindrance_of_five(*known->state, known->peers)
+                                    : membership::CopiesRefusal::kTooFew;
+  return refusal ? std::string(membership::describe(*refusal)) : std::string();
+}
+
+void NodeHost::ask_for_copies(std::uint32_t copies) {
+  needs_.shards.post(
+      [copies](shard_server::ShardServer& server) { server.members().ask_for_copies(copies); });
 }
 
 void NodeHost::call(NodeId to, const std::string& question, Reply reply) {

@@ -63,7 +63,8 @@ class NodeHost final : public admin::Host {
   [[nodiscard]] admin::LevelRise raise_level(std::uint32_t target) override {
     return needs_.shards.raise_level(target);
   }
-  void ask_for_copies() override;
+  [[nodiscard]] std::string hindrance_of_five_copies() const override;
+  void ask_for_copies(std::uint32_t copies) override;
 
   [[nodiscard]] const admin::Operations& operations() const override { return needs_.operations; }
   [[nodiscard]] admin::Steering* steering() override { return needs_.steering; }

@@ -105,8 +105,13 @@ void MembershipLog::compare(const membership::State& former, const membership::S
 
 void MembershipLog::compare_rings(const membership::State& former,
                                   const membership::State& state) const {
+  if (former.copies != state.copies) {
+    log_.warn("copies_changed", {{"copies", std::to_string(state.copies)}});
+  }
   if (!former.is_spread()) {
-    log_.warn("cluster_spread", {{"detail", "each shard has three copies from now on"}});
+    log_.warn("cluster_spread", {{"detail", state.copies == membership::kVoters
+                                                ? "each shard has three copies from now on"
+                                                : "each shard has five copies from now on"}});
     return;
   }
   for (const membership::Node& node : state.nodes) {

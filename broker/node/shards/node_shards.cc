@@ -192,6 +192,8 @@ Result<void, Problems> NodeShards::add_shards(const os::CgroupLimits& cgroup) {
 
 Result<void, Problems> NodeShards::start_member(const std::vector<FoundReplica>& shards) {
   shard_server::FoundMember& member = store_.on_disk()->member();
+  member.self.may_found = store_.plan().may_found;
+  member.self.started_at = store_.time() / 1'000;
   shard_server_.members().start(member.self, member.record, member.replicas.front());
   const auto is_damaged = [](const FoundReplica& one) { return !one.damage.empty(); };
   if (is_damaged(member.replicas.front()) || std::ranges::any_of(shards, is_damaged)) {

@@ -89,7 +89,7 @@ class NodeShards final : private CommitReceiver,
     return readiness_.load(std::memory_order_relaxed);
   }
   [[nodiscard]] bool is_on_edge() const { return identity_.is_edge; }
-  // Returns whether the stored state gives each shard three copies. Thread: any.
+  // Returns whether the stored state is that of a spread cluster. Thread: any.
   [[nodiscard]] bool is_spread() const { return is_spread_; }
   // Returns null for a node that is alone.
   [[nodiscard]] NodePeers* peers() { return peers_.get(); }

@@ -199,7 +199,12 @@ class NodeShards::Here final : public front::ShardPort {
     }
     shards_.peers_->tell_progress(server, now);
     using admin::Readiness;
-    if (!members.takes_part()) {
+    const auto& wait = members.wait();
+    if (wait && wait->obstacle == membership::Obstacle::kOlderCluster) {
+      shards_.readiness_ = Readiness::kOlderCluster;
+    } else if (wait && wait->obstacle == membership::Obstacle::kFoundingForbidden) {
+      shards_.readiness_ = Readiness::kFoundingForbidden;
+    } else if (!members.takes_part()) {
       shards_.readiness_ = Readiness::kOtherNodes;
     } else if (members.is_incomplete(server.shards().identity().node)) {
       shards_.readiness_ = Readiness::kCopying;

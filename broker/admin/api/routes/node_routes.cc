@@ -214,47 +214,55 @@ Outcome<LevelRaised> raise_feature_level(const Call& call) {
   return rise_to(call, membership::kNewestLevel);
 }
 
-// Returns why the cluster cannot be spread, which is checked before the level rises for good.
-std::string obstacle_to_spread(const ClusterFacts& page) {
+// Returns why the cluster cannot keep so many, which is checked before the level rises for good.
+std::string obstacle_to_copies(const Call& call, const ClusterFacts& page, std::uint32_t copies) {
   if (page.version == 0) {
     return "This node runs alone, or is no member of a cluster yet.";
   }
+  if (copies == kFiveCopies) {
+    return call.host().hindrance_of_five_copies();
+  }
   const auto members = std::ranges::count_if(
       page.nodes, [](const MemberFacts& node) { return node.id && node.state != "being removed"; });
-  return std::cmp_less(members, kCopies) ? "Three copies need three storage nodes. Add nodes first."
-                                         : "";
+  return !page.is_spread && std::cmp_less(members, copies)
+             ? "Three copies need three storage nodes. Add nodes first."
+             : "";
 }
 
 Outcome<CopiesSet> set_copies(const Call& call) {
-  if (call.number("copies") != kCopies) {
-    return problem(kInvalid, kOnlyThreeCopies);
+  using membership::Feature;
+  const std::uint32_t copies = call.number("copies");
+  if (!is_choice_of_copies(copies)) {
+    return problem(kInvalid, kOnlyThreeOrFiveCopies);
   }
   auto page = show_cluster(call);
-  const bool was_spread = page && page->is_spread;
-  if (page && !was_spread) {
-    if (const std::string obstacle = obstacle_to_spread(*page); !obstacle.empty()) {
+  const auto differs = [&] { return page && (!page->is_spread || page->copies != copies); };
+  const bool changes = differs();
+  if (changes) {
+    if (const std::string obstacle = obstacle_to_copies(call, *page, copies); !obstacle.empty()) {
       return problem(kRefused, "Nothing is changed. " + obstacle);
     }
-    if (auto raised = rise_to(call, level_of(membership::Feature::kSpread)); !raised) {
+    const Feature needed = copies == kFiveCopies ? Feature::kFiveCopies : Feature::kSpread;
+    if (auto raised = rise_to(call, level_of(needed)); !raised) {
       raised.error().detail += " The copies stay as they are until this command is repeated.";
       return fail(std::move(raised.error()));
     }
-    call.host().ask_for_copies();
+    call.host().ask_for_copies(copies);
   }
-  for (const Instant until = call.host().now() + kChangeTime; page && !page->is_spread;
+  for (const Instant until = call.host().now() + kChangeTime; differs();
        page = show_cluster(call)) {
     if (!call.visits().pause(until)) {
       return problem(kUnconfirmed,
-                     "The cluster has not confirmed three copies. Repeat the command when `godwit "
-                     "cluster status` shows all nodes up.");
+                     "The cluster has not confirmed " + copies_in_words(copies) +
+                         ". Repeat the command when `godwit cluster status` shows all nodes up.");
     }
   }
   if (!page) {
     return fail(page.error());
   }
-  return CopiesSet{kCopies, !was_spread, page->replicas_to_move,
-                   was_spread ? "The cluster keeps three copies of each shard already."
-                              : "The cluster keeps three copies of each shard from now on."};
+  return CopiesSet{copies, changes, page->replicas_to_move,
+                   "The cluster keeps " + copies_in_words(copies) + " of each shard " +
+                       (changes ? "from now on." : "already.")};
 }
 
 std::uint64_t first_backup_id_of(const Member& member) {
@@ -428,8 +436,8 @@ std::vector<Route> long_work_routes() {
       {.method = "POST",
        .path = "cluster/copies",
        .role = Role::kAll,
-       .summary = "Keep three copies of each shard for good, instead of one on every node",
-       .parameters = {{"copies", kNumber, "The number of copies, which must be 3", true}},
+       .summary = "Keep three or five copies of each shard, instead of one on every node",
+       .parameters = {{"copies", kNumber, "The number of copies: 3 or 5", true}},
        .handler = &kHandler<set_copies>,
        .needs_storage = true},
       {.method = "POST",

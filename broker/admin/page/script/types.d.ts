@@ -60,7 +60,7 @@ interface Survey {
   /** `shards` lacks so many, because no node that answers has them. */
   unread: number;
   /** It is null while every node has every shard. */
-  spread: { failures_tolerated: number; replicas_to_move: number } | null;
+  spread: { copies: number; failures_tolerated: number; replicas_to_move: number } | null;
   /** The configuration of each node that has answered, as TOML. */
   configs: string[];
 }

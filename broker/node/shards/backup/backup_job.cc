@@ -219,7 +219,7 @@ Result<BackupJob::Positions> BackupJob::wait_for_entries(const Order& order, Ins
   while (!needs_.store.plan().is_alone()) {
     const auto known = needs_.shards.cluster().snapshot();
     if (is_spread()) {
-      return fail(Error{"the cluster has just begun to keep three copies. Begin the backup again"});
+      return fail(Error{"the cluster has just become spread. Begin the backup again"});
     }
     if (known->has_all_until >= until && known->applied.size() == needs_.store.shard_count()) {
       return known->applied;

@@ -119,7 +119,8 @@ function shard_map(survey) {
   const running = members.filter((one) => one.state !== 'down' && one.replicas_held);
   const apart = running.filter((one) => running.some((two) => one !== two && !are_linked(one, two)));
   return el('figure', {class: 'picture'},
-    note('Each row is a storage node, and each column a shard with three copies. ',
+    note('Each row is a storage node, and each column a shard with ',
+      spread?.copies === 5 ? 'five copies. ' : 'three copies. ',
       moves > 0 ? `${counted(moves, 'replica')} still to move. ` : 'No replica is to move. ',
       apart.length > 0 && `Links are broken among ${apart.map((one) => one.address).join(', ')}.`),
     el('div', {class: 'map'}, members.map((one) => shard_row(survey, one))),

@@ -87,8 +87,25 @@ const level_card = ({level, available_level}) => card('Feature level',
     submit: () => api('POST', 'cluster/raise-level'),
   }));
 
+const kSpreadText = 'The feature level is raised, and the shards are spread over the storage ' +
+  'nodes while the cluster serves. There is no way back from either step.';
+
+/** @param {number} copies */
+const copies_word = (copies) => (copies === 5 ? 'five' : 'three');
+
+/** @type {(copies: number, text: string, is_final?: boolean) => Child} */
+const copies_button = (copies, text, is_final = true) =>
+  dialog_button(`Keep ${copies_word(copies)} copies`, 'all', {
+    text,
+    is_destructive: true,
+    ...(is_final ? {word: copies_word(copies)} : {}),
+    submit: async () => toast('quiet', (await api('POST', 'cluster/copies', {copies})).message),
+  });
+
 /** @param {Api.Cluster} cluster */
-function copies_card({nodes, is_spread, replicas_to_move}) {
+function copies_card({nodes, is_spread, copies, replicas_to_move}) {
+  const five = nodes.length >= 5 && copies_button(5,
+    `Any two nodes may then fail. That takes 5/3 of the disk space of three copies. ${kSpreadText}`);
   if (is_spread) {
     // The placement reaches its goal before the nodes have acted on it, so their reports count too.
     const late = nodes.find(({shards = '', replicas}) =>
@@ -96,17 +113,13 @@ function copies_card({nodes, is_spread, replicas_to_move}) {
     const rest = replicas_to_move > 0 ? `${counted(replicas_to_move, 'replica')} still to move.` :
       late && `${late.address} has yet to confirm its replicas.`;
     return card('Copies', el('p', {}, badge(rest ? 'warn' : 'good',
-      rest ?? 'All replicas are in their places.')), note('Each shard keeps three copies.'));
+      rest ?? 'All replicas are in their places.')),
+    note(`Each shard keeps ${copies_word(copies)} copies.`),
+    copies === 5 ? copies_button(3, 'Only one node may then fail at a time.', false) : five);
   }
   return card('Copies', el('p', {}, badge('quiet', 'Every storage node has every shard.')),
     note('Three copies allow up to 32 storage nodes.'),
-    dialog_button('Keep three copies', 'all', {
-      text: 'The feature level is raised, and the shards are spread over the storage nodes while ' +
-        'the cluster serves. There is no way back from either step.',
-      is_destructive: true,
-      word: 'three',
-      submit: async () => toast('quiet', (await api('POST', 'cluster/copies', {copies: 3})).message),
-    }));
+    copies_button(3, kSpreadText), five);
 }
 
 /** @type {(cluster: Api.Cluster, nodes: Api.Node[], removals: Map<string, Removal>) => Child} */

@@ -8,7 +8,7 @@ declare namespace Api {
   };
   interface Cluster {
     nodes: Seat[]; edge_nodes: Seat[]; level: number; available_level: number | null;
-    rebalancing: boolean; is_spread: boolean; replicas_to_move: number;
+    rebalancing: boolean; is_spread: boolean; replicas_to_move: number; copies: number;
     waits_for: { detail: string } | null;
     outage: { shards: number; absent: string[]; needed: number } | null;
   }
