@@ -40,14 +40,16 @@ TOTALS = {"rate": "All nodes: messages a second", "elections": "All nodes: elect
 # The mean of nine nodes may be this share of the mean of three.
 TARGETS = {"session_bytes": 0.4, "disk_bytes": 0.4, "stored_bytes": 0.4, "cpu_us": 0.55, "single_cpu_us": 0.55}
 IDLE_PERCENT_MAX = 2
+FIVE = 5
+FIVE_TO_THREE_MAX = 1.8  # A message may take so many times the CPU with five copies.
 
 
-def measure_cluster(godwit: pathlib.Path, count: int, arguments: argparse.Namespace) -> shares.Shares:
+def measure_cluster(godwit: pathlib.Path, count: int, arguments: argparse.Namespace, copies: int = 3) -> shares.Shares:
     with Nodes(godwit, PortSource(), count, SETTINGS) as nodes:
         if arguments.everywhere:
             nodes.wait_until_at_rest()
         else:
-            shares.spread_and_rest(nodes, str(godwit))
+            shares.spread_and_rest(nodes, str(godwit), copies)
         found = shares.of_idleness(nodes) | shares.of_sessions(nodes, arguments.sessions)
         same_fleet, one_each = (
             shares.medians([shares.of_messages(nodes, pairs, window, arguments.seconds) for _ in range(arguments.rounds)])
@@ -82,6 +84,16 @@ def verdicts(found: dict[int, shares.Shares]) -> list[str]:
             for what, figure, target in judged]
 
 
+def cost_of_five_copies(three: shares.Shares, five: shares.Shares) -> list[str]:
+    lines = []
+    for name in ("cpu_us", "single_cpu_us", "stored_bytes"):
+        ratio = ratios(five[name], three[name])[0]
+        lines.append(f"- {ROWS[name]}, all {len(five[name])} nodes: {number(sum(three[name]))} with three copies, "
+                     f"{number(sum(five[name]))} with five: {ratio:.2f}; at most {FIVE_TO_THREE_MAX}: "
+                     f"{'met' if ratio <= FIVE_TO_THREE_MAX else 'MISSED'}")
+    return lines
+
+
 def sizes(text: str) -> list[int]:
     return sorted(set(map(int, text.split(","))))
 
@@ -96,7 +108,10 @@ def parse(words: Sequence[str]) -> argparse.Namespace:
     parser.add_argument("--rounds", type=int, default=3, metavar="N", help="of messages, whose median counts (3)")
     parser.add_argument("--seconds", type=int, choices=range(1, 61), default=4, metavar="N", help="of a round (4)")
     parser.add_argument("--everywhere", action="store_true", help="keep a copy on every node, for comparison")
+    parser.add_argument("--five-copies", action="store_true", help="also measure five copies, from five nodes on")
     arguments = parser.parse_args(words)
+    if arguments.five_copies and (arguments.everywhere or arguments.nodes[-1] < FIVE):
+        parser.error("--five-copies needs five nodes, and does not go with --everywhere")
     most = EVERYWHERE_NODES_MAX if arguments.everywhere else NODES_MAX
     if not NODES <= arguments.nodes[0] <= arguments.nodes[-1] <= most:
         parser.error(f"--nodes go from {NODES} to {most}")
@@ -110,20 +125,23 @@ def parse(words: Sequence[str]) -> argparse.Namespace:
 def main() -> int:
     arguments = parse(sys.argv[1:])
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(130))  # The nodes have to end too.
-    found = {}
+    found, compared = {}, []
     with tempfile.TemporaryDirectory(prefix="bench-nodes-") as folder:
         godwit = pathlib.Path(shutil.copy(arguments.godwit, folder))  # A build meanwhile changes nothing.
         about = circumstances({THIS: godwit})
         for count in arguments.nodes:
             began = time.monotonic()
             try:
-                found[count] = measure_cluster(godwit, count, arguments)
+                measured = measure_cluster(godwit, count, arguments)
+                if arguments.five_copies and count >= FIVE:
+                    compared += cost_of_five_copies(measured, measure_cluster(godwit, count, arguments, FIVE))
+                found[count] = measured
                 print(f"{count} nodes took {time.monotonic() - began:.0f} s", file=sys.stderr, flush=True)
             except FAILURES as error:
                 print(f"FAILED with {count} nodes: {error}", flush=True)
     if found:
         fleet = f"The fleet has {arguments.sessions:,} absent sessions and {arguments.pairs:,} pairs."
-        print("", *table(found), "", f"{about} {fleet}", "", *verdicts(found), sep="\n")
+        print("", *table(found), "", f"{about} {fleet}", "", *verdicts(found), *compared, sep="\n")
     if found and not arguments.everywhere:
         print("", *projection.table(found[max(found)]), sep="\n")
     return 0 if len(found) == len(arguments.nodes) else 1

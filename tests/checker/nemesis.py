@@ -36,6 +36,7 @@ class Nemesis:
         self.links = links
         self.crowd = crowd
         self.chance = random.Random(seed)
+        self.pairs_lost = 0  # See strikes/pairs.py.
         self._cluster = cluster
         self._ground = ground
 
@@ -148,6 +149,7 @@ class Fault:
     needs_edges: bool = False  # Edge nodes take clients during the whole run.
     hits_edges: bool = False  # The victims are edge nodes.
     spreads: bool = False  # The fault has six spare nodes, and leaves three copies of each shard for good.
+    stands_alone: bool = False  # The fault leaves a cluster that no other fault expects.
     is_last: bool = False  # The fault cannot be repeated, so the run ends with it.
     zones: int = 0  # The nodes are in so many zones during the whole run.
     settings: tuple = ()  # They have these options during the whole run.

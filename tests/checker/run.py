@@ -33,7 +33,7 @@ def parse_arguments():
                         help="end after so many faults, if --seconds are not over before")
     parser.add_argument("--faults", metavar="A,B",
                         help="only these, in turn; else all but the upgrades, those with edge nodes (`edges`) "
-                             "and those with three copies (`spread`)",
+                             "and those with three copies (`spread`) or five (`pair`)",
                         default=",".join(fault.name for fault in strikes.FAULTS
                                          if not (fault.needs_previous or fault.needs_edges or fault.spreads)))
     parser.add_argument("--previous", type=pathlib.Path, metavar="PATH",
@@ -68,12 +68,14 @@ def fail(text: str):
 def chosen(arguments) -> list:
     """Returns the faults that the command line selects."""
     with_edges = [fault.name for fault in strikes.FAULTS if fault.needs_edges and not fault.needs_previous]
-    spreading = [fault.name for fault in strikes.FAULTS if fault.spreads]
+    spreading = [fault.name for fault in strikes.FAULTS if fault.spreads and not fault.stands_alone]
     names = [name for word in arguments.faults.split(",") if word
              for name in {"edges": with_edges, "spread": spreading}.get(word, [word])]
     unknown = [name for name in names if name not in strikes.BY_NAME]
     if unknown or not names:
         fail(f"no fault {', '.join(unknown) or 'at all'}; --list names them")
+    if len(set(names)) > 1 and (lone := [name for name in names if strikes.BY_NAME[name].stands_alone]):
+        fail(f"{lone[0]} goes with no other fault")
     if arguments.previous is None and any(strikes.BY_NAME[name].needs_previous for name in names):
         fail("an upgrade needs --previous")
     if set(names) & set(with_edges) and any(name == "alone" or strikes.BY_NAME[name].needs_previous for name in names):

@@ -24,6 +24,7 @@ NO_DISKS = ground.why_not()
 NO_GODWIT = "there is no godwit: build the release, or set GODWIT_BIN"
 # An attack with too little in flight proves nothing, so the test tries up to this many.
 ATTACKS_MAX = 3
+PAIR_PAUSE_SECONDS_MAX = 6
 TRICK_SECONDS = 1.5
 
 
@@ -62,6 +63,15 @@ class Cluster(unittest.TestCase):
     def test_keeps_its_word_with_three_copies_when_a_zone_dies(self):
         self.attack("zone")
 
+    def test_keeps_its_word_with_five_copies_when_each_pair_loses_its_disks(self):
+        def check(found):
+            pause = max(part["pause"] for part in found.judgement.parts[1:])
+            print(f"{found.table()}\nThe clients of other nodes have paused for at most {pause:.1f} s.", flush=True)
+            self.assertEqual(len(found.struck), len(strikes.pairs.PAIRS))
+            self.assertLessEqual(pause, PAIR_PAUSE_SECONDS_MAX)
+
+        self.attack("pair", rounds=len(strikes.pairs.PAIRS), check=check)
+
     def test_keeps_its_word_through_a_roll_back_and_an_upgrade(self):
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.attack("upgrade", previous=first_release_in(folder))
@@ -78,16 +88,17 @@ class Cluster(unittest.TestCase):
         self.attack("forget-all")
 
     @seeded()
-    def attack(self, *names, previous=None, threads=()):
+    def attack(self, *names, previous=None, threads=(), rounds=1, check=lambda found: None):
         faults = [strikes.BY_NAME[name] for name in names]
         for seed in range(SEED, SEED + ATTACKS_MAX):
-            plan = attack.Plan(seed, faults, SECONDS_MAX, strikes_max=len(faults), threads=threads)
+            plan = attack.Plan(seed, faults, rounds * SECONDS_MAX, strikes_max=rounds * len(faults), threads=threads)
             folder = attack.EVIDENCE / f"test-{'+'.join(names)}-{seed}"
             shutil.rmtree(folder, ignore_errors=True)  # A failed run leaves its folder.
             found = attack.attack(plan, attack.Programs(GODWIT, CHECKER, previous), folder)
             flags = f" --threads {' '.join(map(str, threads))}" if threads else ""
             told = f"{folder}: --seed {seed} --faults {','.join(names)}{flags}\n{found.table()}"
             self.assertEqual(found.wrong, [], told)
+            check(found)
             shutil.rmtree(folder)
             if found.status == 0:
                 return

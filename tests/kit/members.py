@@ -9,7 +9,7 @@ from kit.broker import BROKEN, DEADLINE_SECONDS, parse_logfmt, program, run, wai
 from kit.nodes import NODES, LocalCluster, Node, Ports, put_into_zones
 from kit.raw_client import RawClient
 from kit.reserved_ports import HOST, reserve_ports
-from kit.spread import MOVES_SECONDS, ask_for_three_copies, why_unsettled
+from kit.spread import MOVES_SECONDS, ask_for_copies, why_unsettled
 
 SHARDS = 4
 GROUPS = SHARDS + 1  # The meta group has a replica on every node too.
@@ -175,17 +175,17 @@ class MembersTest(unittest.TestCase):
         self.wait_until_whole(*nodes)
         return nodes
 
-    def start_spread(self, count, settings=None, zones=0):
-        """Returns the nodes of a new cluster with three copies of each shard, all in their places."""
+    def start_spread(self, count, settings=None, zones=0, copies=3):
+        """Returns the nodes of a new cluster with so many copies of each shard, all in their places."""
         nodes = self.make_nodes(settings, count=count, zones=zones)
         self.start(*nodes)
-        self.spread(*nodes)
+        self.spread(*nodes, copies=copies)
         return nodes
 
-    def spread(self, *nodes):
-        """Turns the cluster of these running nodes over to three copies, unless it has them."""
+    def spread(self, *nodes, copies=3):
+        """Turns the cluster of these running nodes over to so many copies, unless it has them."""
         self.wait(lambda: all(node.is_ready() for node in nodes), "the nodes to be ready", MOVES_SECONDS)
-        ask_for_three_copies(program(), nodes[0])
+        ask_for_copies(program(), nodes[0], copies)
         self.wait_until_settled(*nodes)
 
     def wait_until_settled(self, *nodes, seconds=MOVES_SECONDS):

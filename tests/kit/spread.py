@@ -1,4 +1,4 @@
-"""Turns a cluster over to three copies of each shard, and waits until no replica is to move."""
+"""Turns a cluster over to three or five copies of each shard, and waits until no replica is to move."""
 
 import subprocess
 import time
@@ -11,17 +11,17 @@ LOOK_SECONDS = 0.25
 
 
 class NotSpread(AssertionError):
-    """The cluster has refused three copies, or its replicas have not reached their places in time."""
+    """The cluster has refused the copies, or its replicas have not reached their places in time."""
 
 
-def ask_for_three_copies(godwit: str, node: Node) -> None:
+def ask_for_copies(godwit: str, node: Node, copies: int = 3) -> None:
     """Repeats a refused command, because the node's view of the others may be a second old."""
     deadline = time.monotonic() + MOVES_SECONDS
-    while not node.view().get("is_spread"):
-        done = subprocess.run([godwit, "cluster", "copies", "3", "--directory", node.folder],
+    while not {"is_spread": True, "copies": copies}.items() <= node.view().items():
+        done = subprocess.run([godwit, "cluster", "copies", str(copies), "--directory", node.folder],
                               capture_output=True, text=True, check=False, timeout=MOVES_SECONDS)
         if done.returncode not in (0, 1) or time.monotonic() > deadline:
-            raise NotSpread(f"`godwit cluster copies 3` has ended with {done.returncode}: {done.stderr.strip()}")
+            raise NotSpread(f"`godwit cluster copies {copies}` has ended with {done.returncode}: {done.stderr.strip()}")
         time.sleep(LOOK_SECONDS)
 
 

@@ -52,11 +52,21 @@ void BrokerCluster::raise_level(std::uint32_t level) {
   pass(std::chrono::seconds(2));
 }
 
-void BrokerCluster::spread() {
+void BrokerCluster::spread(std::size_t copies) {
   for (const auto& one : nodes_) {
     if (one != nullptr) {
-      one->shards().server().members().ask_for_copies();
+      one->shards().server().members().ask_for_copies(copies);
     }
+  }
+  const auto agrees = [&](const std::unique_ptr<FrontWorld>& one) {
+    if (one == nullptr) {
+      return true;
+    }
+    const auto& state = one->shards().server().members().membership().record().state;
+    return !state || state->copies == copies;
+  };
+  for (const Instant end = now_ + kAwaitedMax; !std::ranges::all_of(nodes_, agrees); pass(kSoon)) {
+    ASSERT_LT(now_, end) << "the number of copies does not change";
   }
   await_moves();
 }

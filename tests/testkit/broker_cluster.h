@@ -25,8 +25,8 @@ class BrokerCluster {
 
   // Asks all nodes for this feature level, and gives them the time to rise.
   void raise_level(std::uint32_t level = membership::kNewestLevel);
-  // Asks for three copies of each shard, and calls `await_moves`.
-  void spread();
+  // Asks for so many copies of each shard, and calls `await_moves`.
+  void spread(std::size_t copies = membership::kVoters);
   // Lets time pass until all storage nodes that run are ready, and no replica has to move.
   void await_moves();
   // Changes to a disk apply to the node that starts with it afterwards.

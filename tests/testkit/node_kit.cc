@@ -225,6 +225,10 @@ std::optional<FoundMember> NodeKit::find_member(Disk& disk) {
                              .edge_patience = kEdgeGoneAfter},
                     .has_lost_writes = std::exchange(disk.has_lost_writes, false)};
   start.self.recopy_patience = disk.recopy_after;
+  start.self.may_found = disk.may_found;
+  start.self.started_at = kWallAtStart / 1'000 +
+                          static_cast<std::uint64_t>((now_.time_since_epoch() + disk.wall_ahead) /
+                                                     std::chrono::seconds(1));
   if (disk.serial == 0 && disk.store.size_bytes() == 0) {
     replica::CommitCycle earlier(disk.store, disk.markers);
     static_cast<void>(find_shards(disk, earlier));

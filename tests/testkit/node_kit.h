@@ -54,6 +54,7 @@ struct Disk {
   std::uint16_t shards = kShards;
   Duration recopy_after = std::chrono::minutes(10);  // See membership::Self::recopy_patience.
   Duration wall_ahead{};  // The wall clock of the machine is wrong by this much.
+  bool may_found = true;  // See membership::Self::may_found.
 };
 inline constexpr std::string_view kUnreadable = "the disk cannot read";
 

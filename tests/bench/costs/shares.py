@@ -58,11 +58,11 @@ def _cores_in_use(nodes: Nodes, seconds: float) -> list[float]:
     return [(new - old) / took for old, new in zip(before, after)]
 
 
-def spread_and_rest(nodes: Nodes, godwit: str) -> None:
+def spread_and_rest(nodes: Nodes, godwit: str, copies: int = 3) -> None:
     """Returns when neither replicas nor leaders move."""
     began = time.monotonic()
     nodes.wait_until_ready(nodes.nodes)
-    spread.ask_for_three_copies(godwit, nodes.home)
+    spread.ask_for_copies(godwit, nodes.home, copies)
     spread.wait_until_settled(nodes.nodes)
     time.sleep(max(0, began + SPREADING_SECONDS - time.monotonic()))
     elections, deadline = None, time.monotonic() + measure.LIMIT_SECONDS

@@ -37,7 +37,7 @@ def start_empty(nemesis: Nemesis, seen_by, new: list):
 
 
 def settle(nemesis: Nemesis, nodes: list):
-    """Waits until these nodes have exactly three copies of each shard, and sends the clients to them."""
+    """Waits until these nodes have exactly the copies that they should, and sends the clients to them."""
     def has_no_other_replicas():
         held = spread.replicas_held(nodes[0])
         return all(node.metric("godwit_shards") == held.get(node.address) != 0 for node in nodes)
@@ -118,7 +118,7 @@ def to_nine_and_back(nemesis: Nemesis, nodes: list):
     kills, running, spares = Kills(nemesis), list(nodes), nemesis.spares
     first = nemesis.chance.randint(1, len(spares) - 1)
     if first < 3:  # A sixth node would spread the cluster by itself.
-        spread.ask_for_three_copies(nemesis.godwit, nodes[0])
+        spread.ask_for_copies(nemesis.godwit, nodes[0])
     for new in (spares[:first], spares[first:]):
         start_empty(nemesis, running[0], new)
         kills.during_moves(running + new, running, new)
@@ -137,7 +137,7 @@ def to_nine_and_back(nemesis: Nemesis, nodes: list):
 
 def grow_by(count: int) -> Callable:
     def grow(nemesis: Nemesis):
-        spread.ask_for_three_copies(nemesis.godwit, nemesis.nodes[0])
+        spread.ask_for_copies(nemesis.godwit, nemesis.nodes[0])
         start_empty(nemesis, nemesis.nodes[0], nemesis.spares[:count])
         settle(nemesis, nemesis.nodes + nemesis.spares[:count])
 

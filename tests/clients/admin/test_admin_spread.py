@@ -91,7 +91,7 @@ class Routes(SpreadCluster):
 
     def check_commands(self):
         self.assertFalse(self.admin.call("POST", "/cluster/copies", copies=3)["changed"])
-        self.assertIn("only be set to 3", self.admin.problem("POST", "/cluster/copies", copies=5).detail)
+        self.assertIn("only be set to 3 or 5", self.admin.problem("POST", "/cluster/copies", copies=4).detail)
         steerer = Admin(self.asked.ports.http, self.tokens["steer"])
         self.assertEqual(steerer.problem("POST", "/cluster/copies", copies=3).status, 403)
         self.assertEqual(steer(self.asked, "copies", "2").returncode, 2)

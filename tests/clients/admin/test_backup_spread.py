@@ -1,5 +1,6 @@
 """Any node of a spread cluster gathers one consistent backup, and stopped nodes make one together."""
 
+import concurrent.futures
 import contextlib
 import os
 import signal
@@ -91,6 +92,25 @@ class FourNodes(SpreadTest):
         self.expect(self.back_up(asked, *stopped, "--accept-empty-shards"), 0, "has nothing of shard")
         self.expect(self.back_up(asked, *stopped, "--with", str(others[0].folder), "--with", str(others[1].folder)), 0)
         self.check(self.restored(1, settings=LONG_QUEUES), acknowledged)
+
+
+class FiveCopies(SpreadTest):
+    def test_are_backed_up_under_load_while_they_come_and_go(self):
+        nodes = self.start_spread(5, LONG_QUEUES)
+        self.fill(nodes[0])
+        chosen = []
+        with self.load(nodes) as acknowledged, concurrent.futures.ThreadPoolExecutor(1) as pool:
+            for copies in (5, 3):
+                change, made = pool.submit(self.spread, *nodes, copies=copies), []
+                while not change.done():
+                    made.append((self.folder / f"backup-{copies}-{len(made)}", list(acknowledged)))
+                    self.expect(self.back_up(nodes[len(made) % 5], file=made[-1][0]), 0)
+                change.result()
+                chosen.append(made[len(made) * 2 // 3])
+        for node in nodes:
+            node.kill()
+        for file, owed in chosen:
+            self.check(self.restored(3, file=file, settings=LONG_QUEUES), owed)
 
 
 class NineNodes(SpreadTest):

@@ -34,6 +34,49 @@ TEST_F(Founding, begins_with_an_offer_of_the_first_node_alone) {
   EXPECT_TRUE(rests(kThird));
 }
 
+TEST_F(Founding, is_forbidden_by_any_seed_unless_one_has_data) {
+  all_pledge();
+  peers_[kThird].report.forbids_founding = true;
+  EXPECT_FALSE(step(kFirst).founded);
+  EXPECT_EQ(step(kFirst).wait, (Wait{Obstacle::kFoundingForbidden, kThird}));
+  peers_[kFirst].report.has_data = true;
+  peers_[kFirst].report.founded_at = 70;
+  EXPECT_EQ(step(kFirst).founded.value().founded_at, 0U);
+}
+
+TEST_F(Founding, stores_its_time_only_if_all_seeds_know_level_4) {
+  all_pledge();
+  peers_[kFirst].report.founded_at = 70;
+  EXPECT_EQ(step(kFirst).founded.value().founded_at, 0U);
+  for (auto& [place, peer] : peers_) {
+    peer.report.known_level = kNewestLevel;
+  }
+  EXPECT_EQ(decode_state(encode(step(kFirst).founded.value()), kShape).value().founded_at, 70U);
+}
+
+TEST(Yielding, needs_a_storage_node_of_an_older_cluster_at_a_further_address) {
+  State young = founded({1, disk(7)});
+  young.founded_at = 70;
+  Report other = member(with_added(kFourth), kFourth).report;
+  EXPECT_TRUE(is_of_older_cluster(young, kFourth, other));
+  EXPECT_FALSE(is_of_older_cluster(young, kThird, other));
+  EXPECT_FALSE(is_of_older_cluster(young, kFourth, applicant(4).report));
+  other.founded_at = 71;
+  EXPECT_FALSE(is_of_older_cluster(young, kFourth, other));
+  other.founded_at = 69;
+  other.is_edge = true;
+  EXPECT_FALSE(is_of_older_cluster(young, kFourth, other));
+}
+
+TEST(Yielding, follows_the_report_of_any_member) {
+  Peers peers = members(founded());
+  EXPECT_FALSE(yielding_of(founded(), peers));
+  Report& report = peers[kSecond].report;
+  report.older_cluster = kFourth;
+  report = decode_report(encode(report), kShape).value();
+  EXPECT_EQ(yielding_of(founded(), peers), (Wait{Obstacle::kOlderCluster, kFourth}));
+}
+
 TEST_F(Founding, needs_the_pledge_of_every_node) {
   pledge(kFirst, offer_);
   EXPECT_TRUE(rests(kFirst));

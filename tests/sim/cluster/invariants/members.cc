@@ -100,6 +100,9 @@ std::string MemberInvariants::look_at_record(const Machine& machine, const Found
   if (!may_be_few_ && std::ranges::count(state.nodes, false, &membership::Node::is_retiring) < 3) {
     return "fewer than three nodes stay, and nobody has agreed to that";
   }
+  if (state.is_spread() && state.ring.size() < state.copies) {
+    return "the ring has fewer nodes than a shard has copies";
+  }
   return is_new && known != states.begin() ? look_at_step(std::prev(known)->second, state) : "";
 }
 
@@ -111,6 +114,12 @@ std::string MemberInvariants::look_at_step(const membership::State& former,
     }
   }
   const bool is_move = former.is_spread() && former.version + 1 == next.version;
+  for (std::size_t group = 0; is_move && group < next.placement.size(); ++group) {
+    if (next.placement[group].voters().size() <
+        std::min(next.copies, former.placement[group].voters().size())) {
+      return fmt::format("state {} takes a needed voter from group {}", next.version, group);
+    }
+  }
   for (std::uint32_t number = 1; is_move && number < next.placement.size(); ++number) {
     const raft::GroupId group(number);
     const std::vector<raft::Member>& voters = next.placement[number].voters();
@@ -125,7 +134,7 @@ std::string MemberInvariants::look_at_step(const membership::State& former,
     };
     if (std::ranges::any_of(former.placement[number].learners(), is_spent) &&
         !std::ranges::all_of(voters, has_settled)) {
-      return fmt::format("state {} drops a copy of group {} before three others have settled",
+      return fmt::format("state {} drops a copy of group {} before its voters have settled",
                          next.version, number);
     }
   }

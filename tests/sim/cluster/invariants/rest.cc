@@ -19,7 +19,10 @@ std::string look_at_votes(const std::map<NodeId, std::string>& zones,
     all_zones.insert(zone);
     votes.push_back(members.votes_of(node));
   }
-  const std::size_t wanted = zones.size() < membership::kVoters ? 1 : membership::kVoters;
+  const std::size_t wanted = zones.size() < membership::kVoters ? 1 : state.copies;
+  if (state.is_spread() && state.placement.front().voters().size() < state.copies) {
+    return "the meta group has fewer voters than a shard";
+  }
   for (std::size_t group = state.is_spread() ? 1 : 0; group < state.placement.size(); ++group) {
     const raft::Configuration& target = state.placement[group];
     std::set<std::string> its_zones;

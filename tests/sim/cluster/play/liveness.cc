@@ -65,21 +65,24 @@ class Outage {
         const raft::Raft* core = (places_ & bit(one.place)) != 0 && one.runs()
                                      ? one.shards().driver().find(group)
                                      : nullptr;
-        return core != nullptr && lacks_two_voters(core->configuration());
+        return core != nullptr && may_lack_majority(core->configuration());
       });
       lost_ |= !is_led && lacks_voters ? bit(shard) : 0;
     }
   }
 
   // During a change, the voters of both halves count.
-  [[nodiscard]] bool lacks_two_voters(const raft::Configuration& configuration) const {
+  [[nodiscard]] bool may_lack_majority(const raft::Configuration& configuration) const {
+    const bool has_five =
+        configuration.voters().size() >= membership::kMostVoters &&
+        (!configuration.joint() || configuration.outgoing().size() >= membership::kMostVoters);
     return std::ranges::count_if(configuration.members(), [&](const raft::Member& member) {
              return configuration.is_voter(member.replica) &&
                     std::ranges::none_of(stage_.brokers, [&](const Machine& one) {
                       return (places_ & bit(one.place)) != 0 && one.takes_part() &&
                              one.record().node == member.node;
                     });
-           }) > 1;
+           }) > (has_five ? 2 : 1);
   }
 
   [[nodiscard]] bool is_healthy(std::string_view name) const {

@@ -4,6 +4,7 @@
 #include <stdexcept>
 
 #include "broker/shard_server/members/store_conversion.h"
+#include "cluster/membership/spread/copies.h"
 #include "cluster/replica/disk/rows.h"
 #include "tests/sim/cluster/invariants/rest.h"
 
@@ -11,12 +12,12 @@ namespace godwit::cluster_sim {
 
 bool Operator::act(const Line& line, Machine& machine) {
   static const std::map<std::string_view, bool (Operator::*)(const Line&, Machine&)> kVerbs{
-      {"join", &Operator::join},          {"remove", &Operator::remove},
-      {"spread", &Operator::spread},      {"raise", &Operator::raise},
-      {"upgrade", &Operator::upgrade},    {"convert", &Operator::convert},
-      {"mount", &Operator::mount},        {"wipe", &Operator::wipe},
-      {"damage", &Operator::damage},      {"copy", &Operator::copy},
-      {"roll-back", &Operator::roll_back}};
+      {"join", &Operator::join},           {"remove", &Operator::remove},
+      {"spread", &Operator::spread},       {"raise", &Operator::raise},
+      {"upgrade", &Operator::upgrade},     {"convert", &Operator::convert},
+      {"mount", &Operator::mount},         {"wipe", &Operator::wipe},
+      {"damage", &Operator::damage},       {"copy", &Operator::copy},
+      {"roll-back", &Operator::roll_back}, {"copies", &Operator::copies}};
   const auto verb = kVerbs.find(line.verb);
   if (verb == kVerbs.end()) {
     throw std::invalid_argument("this verb is unknown: " + line.verb);
@@ -68,22 +69,57 @@ bool Operator::remove(const Line& line, Machine& machine) {
   return true;
 }
 
-bool Operator::spread(const Line& /*line*/, Machine& /*machine*/) { return wants_spread_ = true; }
+bool Operator::spread(const Line& /*line*/, Machine& /*machine*/) {
+  wanted_copies_ = wanted_copies_.value_or(membership::kVoters);
+  return true;
+}
+
+// The first request is not checked, so the leader has to refuse what is impossible.
+bool Operator::copies(const Line& line, Machine& /*machine*/) {
+  Machine* asked = wanted_copies_ ? nullptr : anyone_to_ask();
+  if (asked != nullptr) {
+    wanted_copies_ = line.word(0) == "5" ? membership::kMostVoters : membership::kVoters;
+    ask_for_copies(*asked);
+  }
+  return asked != nullptr;
+}
+
+void Operator::ask_for_copies(Machine& asked) {
+  asked.server().members().ask_for_copies(wanted_copies_.value());
+  copies_until_ = history_.now + membership::Membership::kRemovalPatience + std::chrono::seconds(1);
+}
+
+void Operator::insist_on_copies() {
+  const membership::State* state = members_.newest();
+  if (state != nullptr && state->is_spread() && wanted_copies_ == state->copies) {
+    wanted_copies_.reset();
+  }
+  Machine* asked = wanted_copies_ ? anyone_to_ask() : nullptr;
+  if (asked == nullptr) {
+    return;
+  }
+  if (wanted_copies_ == membership::kVoters ||
+      !membership::hindrance_of_five(*asked->record().state,
+                                     asked->server().members().membership().peers())) {
+    ask_for_copies(*asked);
+  } else if (history_.now > copies_until_ && !faults_.has_passing()) {
+    wanted_copies_.reset();
+  }
+}
 
 bool Operator::insist() {
+  insist_on_copies();
   const membership::State* state = members_.newest();
-  wants_spread_ = wants_spread_ && (state == nullptr || !state->is_spread());
-  if (Machine* asked = wants_spread_ ? anyone_to_ask() : nullptr) {
-    asked->server().members().ask_for_copies();
-  }
   std::erase_if(removals_, [&](const Removal& one) {
     const membership::Node* member = members_.member_at(one.place);
     if (member == nullptr || member->is_retiring) {
       return true;
     }
-    // Removing a further node of a cluster with spare ones is always allowed.
+    // Removing a further node of a cluster with spare ones is allowed, unless five copies need its
+    // zone.
     const bool must_succeed =
-        one.place >= membership::kSeeds && state->nodes.size() > membership::kVoters;
+        one.place >= membership::kSeeds && state->nodes.size() > state->copies &&
+        (state->copies == membership::kVoters || !history_.plan.line.has("zones"));
     if (Machine* asked =
             must_succeed && member->id == one.request.node ? anyone_to_ask() : nullptr) {
       asked->server().members().ask_for(one.request);
@@ -91,7 +127,7 @@ bool Operator::insist() {
     }
     return history_.now > one.until;
   });
-  return wants_spread_ || !removals_.empty();
+  return wanted_copies_ || !removals_.empty();
 }
 
 // A node that runs alone founds a cluster with its data, and the last node of a cluster runs alone.
@@ -192,8 +228,10 @@ bool Operator::harm(Machine& machine) {
   const auto is_steady = [&](const Machine& one) {
     const raft::Raft* meta =
         one.takes_part() ? one.shards().driver().find(membership::kMetaGroup) : nullptr;
-    return meta != nullptr &&
-           one.shards().identity().level >= one.server().members().level_to_mark() &&
+    if (meta == nullptr) {
+      return one.takes_part() && state->copies == membership::kMostVoters;
+    }
+    return one.shards().identity().level >= one.server().members().level_to_mark() &&
            meta->log().applied() ==
                leader->shards().driver().find(membership::kMetaGroup)->log().last().index;
   };
@@ -208,7 +246,27 @@ bool Operator::harm(Machine& machine) {
   return true;
 }
 
-bool Operator::wipe(const Line& /*line*/, Machine& machine) {
+bool Operator::wipe_two(Machine& one, Machine& other) {
+  const auto seed = std::ranges::find_if(brokers_, [&](const Machine& third) {
+    return third.place < membership::kSeeds && third.takes_part() && &third != &one &&
+           &third != &other;
+  });
+  const membership::State* state = members_.newest();
+  if (state == nullptr || state->copies != membership::kMostVoters || wanted_copies_ ||
+      seed == brokers_.end() || !other.takes_part() || !harm(one)) {
+    return false;
+  }
+  keeper_ = seed->place;
+  brokers_.take_disk(one);
+  brokers_.take_disk(other);
+  return true;
+}
+
+bool Operator::wipe(const Line& line, Machine& machine) {
+  if (line.has("also")) {
+    return wipe_two(machine,
+                    brokers_.at((machine.place + line.number("also")) % history_.plan.nodes));
+  }
   if (!harm(machine)) {
     return false;
   }

@@ -19,7 +19,7 @@ class Operator {
 
   // Returns whether the line has done anything. Throws std::invalid_argument for an unknown verb.
   bool act(const Line& line, Machine& machine);
-  // Repeats the requests for removals and for three copies. Returns whether any is still open.
+  // Repeats the requests for removals and for copies. Returns whether any is still open.
   bool insist();
   // Does what the messages of the nodes ask for: starts each member with the disk that the cluster
   // names or an empty one, and ends each node that it does not want. A lone founder gets some time.
@@ -31,6 +31,7 @@ class Operator {
   bool join(const Line& line, Machine& machine);
   bool remove(const Line& line, Machine& machine);
   bool spread(const Line& line, Machine& machine);
+  bool copies(const Line& line, Machine& machine);
   bool raise(const Line& line, Machine& machine);
   bool upgrade(const Line& line, Machine& machine);
   bool convert(const Line& line, Machine& machine);
@@ -42,6 +43,9 @@ class Operator {
 
   // Returns whether the cluster can do without this node's copy of the data, and then kills it.
   bool harm(Machine& machine);
+  bool wipe_two(Machine& one, Machine& other);
+  void ask_for_copies(Machine& asked);
+  void insist_on_copies();
   void swap_disk(Machine& machine, shard_server::Disk& other);
   void mend_member(Machine& machine, const membership::Node& member);
   [[nodiscard]] Machine* anyone_to_ask();
@@ -59,7 +63,8 @@ class Operator {
   std::vector<std::vector<shard_server::Disk>> shelves_;  // The former disks of each place.
   std::optional<shard_server::Disk> copy_;
   std::vector<Removal> removals_;
-  bool wants_spread_ = false;
+  std::optional<std::size_t> wanted_copies_;
+  Instant copies_until_;  // The last request for them may take effect until then.
   std::size_t asked_ = 0;
   std::size_t keeper_ = 0;               // This seed keeps its disk.
   std::optional<std::size_t> unsteady_;  // Only this seed changes its disk before the founding.

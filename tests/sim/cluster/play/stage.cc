@@ -94,7 +94,7 @@ void Stage::rest() {
   const auto down = std::ranges::count_if(brokers, [](const Machine& one) { return one.down > 0; });
   if (!faults.has_passing() && down > 0 &&
       (down > 1 || members.newest() == nullptr ||
-       members.newest()->nodes.size() <= membership::kVoters)) {
+       members.newest()->nodes.size() <= members.newest()->copies)) {
     faults.end_due(true);
     is_planned = false;
   }

@@ -121,8 +121,8 @@ class World {
       stage_.rest();
       stage_.await(std::chrono::seconds(2), [&] { return look_at_logs(stage_.brokers); });
     }
-    for (Machine* machine :
-         line.words.empty() ? std::vector{&stage_.brokers.at(0)} : targets_of(line)) {
+    const bool names_no_node = line.words.empty() || line.verb == "copies";
+    for (Machine* machine : names_no_node ? std::vector{&stage_.brokers.at(0)} : targets_of(line)) {
       if (stage_.staff.act(line, *machine)) {
         ++stage_.outcome.counts["operator: " + line.verb];
         newcomer_ = line.verb == "join" ? machine->place : newcomer_;

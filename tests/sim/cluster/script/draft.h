@@ -57,5 +57,6 @@ void draw_founding(Draft& draft);
 void draw_disks(Draft& draft);
 void draw_scaling(Draft& draft);
 void draw_moves(Draft& draft);
+void draw_copies(Draft& draft);
 
 }  // namespace godwit::cluster_sim

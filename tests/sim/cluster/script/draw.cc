@@ -121,6 +121,8 @@ Script draw_script(std::uint64_t seed, std::string_view theme) {
   } else if (theme == "disks") {
     draw_disks(draft);
     draw_level(draft, 2);
+  } else if (theme == "copies") {
+    draw_copies(draft);
   } else if (theme == "scaling") {
     draw_scaling(draft);
   } else {

@@ -12,7 +12,8 @@ struct Theme {
   std::size_t percent = 0;
 };
 inline constexpr auto kThemes = std::to_array<Theme>({{"alone", 18},
-                                                      {"three", 38},
+                                                      {"three", 33},
+                                                      {"copies", 5},
                                                       {"many", 12},
                                                       {"outage", 8},
                                                       {"founding", 5},

@@ -76,6 +76,33 @@ std::size_t draw_move(Draft& draft, std::size_t at) {
   return at;
 }
 
+// Each step of a move is a record that every node writes.
+void draw_strikes(Draft& draft, std::size_t at, std::size_t count, std::size_t skips_max) {
+  for (; count > 0; --count) {
+    draft.add(at, "strike")
+        .with("skip", draft.below(skips_max))
+        .with("write", draft.below(3))
+        .with("drop", draft.maybe(2))
+        .with("for", draft.below(3'000));
+  }
+}
+
+// Returns the time at which the change is over. It may turn back on its way.
+std::size_t draw_change_of_copies(Draft& draft, std::size_t at, const std::string& copies) {
+  draw_strikes(draft, at, draft.below(4), 25);
+  draft.add(at, "copies", {copies});
+  if (draft.one_in(2)) {
+    at += 2'800 + draft.below(1'500);  // The moves begin after a pause.
+    if (draft.one_in(3)) {
+      draft.add(at, "copies", {copies == "5" ? "3" : "5"});
+    } else {
+      draw_fault(draft, at, "a");
+    }
+  }
+  draft.add(at + 500, "rest");
+  return at + 1'000;
+}
+
 }  // namespace
 
 void draw_founding(Draft& draft) {
@@ -175,14 +202,7 @@ void draw_moves(Draft& draft) {
       .with("edges", draft.maybe(6));
   std::size_t at = kOpening;
   for (int change = 0; change < 3; ++change, at += 500) {
-    for (std::size_t left = is_planned ? 0 : draft.below(4); left > 0; --left) {
-      // Each step of a move is a record that every node writes.
-      draft.add(at, "strike")
-          .with("skip", draft.below(6))
-          .with("write", draft.below(3))
-          .with("drop", draft.maybe(2))
-          .with("for", draft.below(3'000));
-    }
+    draw_strikes(draft, at, is_planned ? 0 : draft.below(4), 6);
     if (change > 0) {
       at = draw_move(draft, at);
     } else if (nodes == 5 && draft.one_in(2)) {
@@ -197,6 +217,38 @@ void draw_moves(Draft& draft) {
     draft.add(at, "rest");
   }
   draft.length = at;
+}
+
+// Four nodes have to refuse five copies, and so have some zones.
+void draw_copies(Draft& draft) {
+  const std::size_t nodes = draft.pick<std::size_t>({4, 5, 5, 5, 5, 5, 6, 6});
+  draft.head()
+      .with("nodes", nodes)
+      .with("room", nodes + 1)
+      .with("zones", draft.maybe(4, 3))
+      .with("spread", draft.maybe(2))
+      .with("recopy", 4'000 + draft.below(4'000));
+  std::size_t at = draw_change_of_copies(draft, kOpening, "5");
+  const std::size_t first = draft.below(nodes);
+  const std::size_t distance = 1 + draft.below(nodes - 1);
+  if (draft.one_in(3)) {
+    at = draw_move(draft, at);
+  } else {
+    draft.add(at, "wipe", {std::to_string(first)}).with("also", distance);
+  }
+  at += 1'000;
+  draft.add(at, "rest");
+  if (draft.one_in(2)) {
+    draft.length = draw_change_of_copies(draft, at, "3");
+    return;
+  }
+  draft.add(at, "heal");
+  for (const std::size_t place : {first, (first + distance) % nodes}) {
+    const std::size_t begin = at + draft.below(1'000);
+    draft.add(begin, draft.pick({"kill", "kill", "isolate", "freeze"}), {std::to_string(place)})
+        .with("stays");
+  }
+  draft.length = at + 1'500;
 }
 
 }  // namespace godwit::cluster_sim
