@@ -36,7 +36,7 @@ add_room(front
           common/rates/fading_map.h common/rates/rate.h common/rates/rate_ledger.h
           common/rates/rate_plan.h common/rates/selector.h common/writes/unstored_values.h
           common/writes/retained_writes.h common/writes/topic_ways.h
-          connections/admission/rate_gate.h delivery/throttle.h
+          connections/admission/rate_gate.h connections/admission/assigned_ids.h delivery/throttle.h
           connections/admission/admission.h connections/admission/admission_report.h
           connections/admission/admission_window.h connections/admission/patience.h
           connections/auth_flow.h connections/client_ids.h connections/connect_flow.h

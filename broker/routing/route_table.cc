@@ -16,6 +16,13 @@ namespace {
 
 constexpr std::size_t kShapesMax = 64;
 
+void resolve_clean(TenantId& tenant, Destination& destination) {
+  if (destination.kind == Destination::Kind::kShard && is_of_clean(tenant)) {
+    tenant = toggle_clean(tenant);
+    destination = Destination::of_clean(destination.shard());
+  }
+}
+
 }  // namespace
 
 // A lookup writes only here.
@@ -306,10 +313,12 @@ RouteTable::~RouteTable() = default;
 
 bool RouteTable::add(TenantId tenant, mqtt::TopicFilter filter, Destination destination,
                      std::uint32_t generation) {
+  resolve_clean(tenant, destination);
   return state_->add(tenant, filter, destination, generation);
 }
 bool RouteTable::remove(TenantId tenant, mqtt::TopicFilter filter, Destination destination,
                         std::uint32_t generation) {
+  resolve_clean(tenant, destination);
   return state_->remove(tenant, filter, destination, generation);
 }
 void RouteTable::sweep(Destination destination, std::uint32_t first, std::uint32_t end) {

@@ -45,7 +45,7 @@ struct Destination {
   [[nodiscard]] static Destination of(ShardId shard) { return {Kind::kShard, shard.value()}; }
   // The clean sessions of a shard are a destination of their own.
   [[nodiscard]] static Destination of_clean(ShardId shard) {
-    return {Kind::kShard, shard.value() + UINT16_MAX + 1U};
+    return {Kind::kShard, std::uint64_t{shard.value()} + UINT16_MAX + 1U};
   }
   // Returns the destination for a shared group whose messages are stored in a shard.
   [[nodiscard]] static Destination of_group(std::uint64_t group) { return {Kind::kGroup, group}; }

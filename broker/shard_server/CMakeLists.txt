@@ -1,5 +1,5 @@
 add_room(shard_server
-  SOURCES shard_turn.cc server/outages/outage_exchange.cc
+  SOURCES shard_turn.cc server/routes/outage_exchange.cc
           backup/backup_check.cc backup/backup_format.cc backup/backup_intake.cc
           backup/backup_rows.cc backup/backup_source.cc backup/backup_cut.cc
           backup/backup_gatherer.cc backup/backup_holder.cc backup/more_shards.cc
@@ -28,8 +28,8 @@ add_room(shard_server
           server/storage/route_sources.cc server/storage/shard_storage.cc
           server/apply/applier.cc server/apply/raft_events.cc server/apply/workers.cc
           server/leases/lane_guard.cc
-  HEADERS driver_options.h shard_turn.h server/outages/outage_exchange.h
-          server/outages/full_shards.h
+  HEADERS driver_options.h shard_turn.h server/routes/outage_exchange.h
+          server/routes/full_shards.h
           backup/backup_check.h backup/backup_format.h backup/backup_intake.h backup/backup_rows.h
           backup/backup_source.h backup/backup_window.h backup/backup_calls.h backup/backup_cut.h
           backup/backup_gatherer.h backup/backup_holder.h backup/more_shards.h backup/shard_replay.h

@@ -32,15 +32,10 @@ template <class Change>
 void change_table(routing::RouteTable& table, const Change& change,
                   routing::Destination destination, std::uint32_t generation) {
   const auto filter = mqtt::TopicFilter::from_checked(change.filter);
-  TenantId tenant = change.tenant;
-  if (routing::is_of_clean(tenant)) {
-    tenant = routing::toggle_clean(tenant);
-    destination = routing::Destination::of_clean(destination.shard());
-  }
   if (change.add) {
-    table.add(tenant, filter, destination, generation);
+    table.add(change.tenant, filter, destination, generation);
   } else {
-    table.remove(tenant, filter, destination, generation);
+    table.remove(change.tenant, filter, destination, generation);
   }
 }
 

@@ -87,14 +87,7 @@ void ConnectFlow::connect(Connection& connection, const mqtt::Frame& frame, Inst
   pending->asks_public_name = asks_public_name(*packet);
   pending->has_user_name = !packet->user_name.value_or("").empty();
   if (packet->client_id.empty()) {
-    constexpr int kDrawsMax = 64;  // The id should be that of a shard that serves.
-    for (int draw = 0; draw < kDrawsMax; ++draw) {
-      pending->key.client_id = make_client_id();
-      const auto shard = client_hash(pending->key, needs_.settings) % needs_.settings.shards.count;
-      if (needs_.leases.is_fresh(ShardId(static_cast<std::uint16_t>(shard)), now)) {
-        break;
-      }
-    }
+    needs_.assigned_ids.assign(pending->key, now);
     pending->client_id_assigned = true;
   }
   Authenticate effect{connection.id, take_question(*packet, *pending)};
@@ -151,19 +144,6 @@ bool ConnectFlow::is_banned(Connection& connection, std::string_view client_id,
   }
   needs_.lifecycle.refuse(connection, client_id, ReasonCode::kBanned);
   return true;
-}
-
-std::string ConnectFlow::make_client_id() {
-  // MQTT-3.1.3-6: 120 random bits make the id unique without a check.
-  constexpr std::string_view kAlphabet = "0123456789abcdefghijklmnopqrstuv";
-  std::string id = "auto-";
-  for (int word = 0; word < 2; ++word) {
-    std::uint64_t bits = needs_.random.next_u64();
-    for (int i = 0; i < 12; ++i, bits >>= 5U) {
-      id += kAlphabet[bits & 31U];
-    }
-  }
-  return id;
 }
 
 void ConnectFlow::authenticated(Connection& connection, access::AuthenticationResult&& result,

@@ -13,9 +13,8 @@
 
 #include <vector>
 
-#include "base/random.h"
+#include "broker/front/connections/admission/assigned_ids.h"
 #include "broker/front/connections/session_opens.h"
-#include "broker/front/shards/held_leases.h"
 
 namespace godwit::front {
 
@@ -31,11 +30,10 @@ class ConnectFlow {
     SessionOpens& session_opens;
     Lifecycle& lifecycle;
     Wire& wire;
-    Random& random;
+    AssignedIds assigned_ids;
     FrontProbe& probe;
     const Log& log;
     RateGate rate_gate;
-    const HeldLeases& leases;
   };
   explicit ConnectFlow(const Needs& needs) : needs_(needs) {}
 
@@ -60,7 +58,6 @@ class ConnectFlow {
   // Returns the reason to refuse this CONNECT before authentication, or kSuccess.
   [[nodiscard]] mqtt::ReasonCode check(const Connection& connection,
                                        const mqtt::Connect& packet) const;
-  [[nodiscard]] std::string make_client_id();
   void ask_owner(Connection& connection, std::unique_ptr<PendingConnect> connect, Instant now);
   // Returns the connection that waits for this answer. If it has closed, disposes of the answer
   // and returns null.

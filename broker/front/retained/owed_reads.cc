@@ -1,32 +1,32 @@
-#include "broker/front/retained/owed_reads.h"
-
+// A read leaves out the shards that are down, and gets a further pass when one of them serves.
 #include <algorithm>
+#include <utility>
 
 #include "base/telemetry/rare_branch.h"
 #include "broker/front/retained/retained.h"
 
 namespace godwit::front {
 
-bool Retained::plan_pass(Read& read) const {
-  const std::vector<ShardId> before = std::exchange(read.owed, records::down_in(read.versions));
-  if (const auto filter = mqtt::TopicFilter::from_checked(read.filter); !filter.has_wildcard()) {
-    if (!read.owed.empty()) {
-      read.owed = {link_->shard_of(read.tenant, filter.pattern())};
+bool Retained::Read::plan_pass(const ShardLink& link) {
+  const std::vector<ShardId> before = std::exchange(owed, records::down_in(versions));
+  if (const auto parsed = mqtt::TopicFilter::from_checked(filter); !parsed.has_wildcard()) {
+    if (!owed.empty()) {
+      owed = {link.shard_of(tenant, parsed.pattern())};
     }
-    return read.owed.empty();
+    return owed.empty();
   }
-  read.is_partial = !before.empty() || !read.owed.empty();
+  is_partial = !before.empty() || !owed.empty();
   if (before.empty()) {
     return true;
   }
   const auto is_done = [&](ShardId shard) { return !std::ranges::binary_search(before, shard); };
-  std::erase_if(read.owed, is_done);
-  for (std::uint16_t shard = 0; shard < link_->shard_count(); ++shard) {
+  std::erase_if(owed, is_done);
+  for (std::uint16_t shard = 0; shard < link.shard_count(); ++shard) {
     if (is_done(ShardId(shard))) {
-      read.versions.at(shard) = records::ReadBegins::kDown;
+      versions.at(shard) = records::ReadBegins::kDown;
     }
   }
-  return read.owed != before;
+  return owed != before;
 }
 
 void Retained::put_off(std::uint64_t number, Read& read, SessionSlot& slot) {

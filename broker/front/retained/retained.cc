@@ -83,7 +83,7 @@ void Retained::send(std::uint64_t number, const Read& read, SessionSlot& slot,
   }
   const mqtt::Publish publish = mqtt::to_publish(message, now);
   const Reader& reader = read.reader;
-  if (!read.told.empty() && was_read(read, publish.topic)) {
+  if (!read.told.empty() && read.was_read(*link_, settings_->thread_count, publish.topic)) {
     return;
   }
   if (read.is_partial &&
@@ -94,7 +94,7 @@ void Retained::send(std::uint64_t number, const Read& read, SessionSlot& slot,
   }
   if (comes_from_shard(slot, publish.qos, reader.qos)) {
     // A gateway takes the end of a read to mean that the topic has no value.
-    if (comes_live(read, publish) && !slot.connection->is_local) {
+    if (read.comes_live(*link_, publish) && !slot.connection->is_local) {
       return;
     }
     for_shard_ += to_record(message, read.tenant, now);
@@ -112,12 +112,12 @@ void Retained::send(std::uint64_t number, const Read& read, SessionSlot& slot,
                      layouts_);
 }
 
-bool Retained::comes_live(const Read& read, const mqtt::Publish& kept) const {
-  if (read.versions.empty() || kept.retained_version == 0 || planted(Mutant::kReadsWhatComesLive)) {
+bool Retained::Read::comes_live(const ShardLink& link, const mqtt::Publish& kept) const {
+  if (versions.empty() || kept.retained_version == 0 || planted(Mutant::kReadsWhatComesLive)) {
     return false;
   }
-  const ShardId shard = link_->shard_of(read.tenant, kept.topic.text());
-  return kept.retained_version > read.versions[shard.value() % read.versions.size()];
+  const ShardId shard = link.shard_of(tenant, kept.topic.text());
+  return kept.retained_version > versions[shard.value() % versions.size()];
 }
 
 // The number must fit into the 56 bits of ShardWaiter::number.

@@ -16,6 +16,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -130,6 +131,15 @@ class Retained {
     void go_on(std::uint16_t thread_count);
     // Returns the read's positions, counting the messages collected so far.
     [[nodiscard]] ReadPositions positions(std::uint16_t thread_count, bool home_is_done) const;
+    // Returns true if the read is the newest of its filter; only that read reports its position.
+    [[nodiscard]] bool is_newest(std::uint64_t number, const SessionSlot& slot) const;
+    // Returns true if an earlier connection read the topic in a process with another thread count.
+    [[nodiscard]] bool was_read(const ShardLink& link, std::uint16_t thread_count,
+                                mqtt::TopicName topic) const;
+    // Returns true if the topic's shard sends this value to the reader's shard as a live message.
+    [[nodiscard]] bool comes_live(const ShardLink& link, const mqtt::Publish& kept) const;
+    // Fits the versions of a new pass to what is owed. Returns false if it has nothing to read.
+    bool plan_pass(const ShardLink& link);
   };
 
   enum class Progress : std::uint8_t { kDone, kWaiting, kMore };
@@ -149,13 +159,6 @@ class Retained {
   // that position when the client reconnects.
   void hand_to_shard(std::uint64_t number, Read& read, SessionSlot& slot, Progress progress);
   void request_batch(SessionSlot& slot, records::RetainedBatch batch);
-  // Returns true if the read is the newest of its filter; only that read reports its position.
-  [[nodiscard]] static bool is_newest(std::uint64_t number, const Read& read,
-                                      const SessionSlot& slot);
-  // Returns true if an earlier connection read the topic in a process with another thread count.
-  [[nodiscard]] bool was_read(const Read& read, mqtt::TopicName topic) const;
-  // Returns true if the topic's shard sends this value to the reader's shard as a live message.
-  [[nodiscard]] bool comes_live(const Read& read, const mqtt::Publish& kept) const;
   // Returns true if no more messages fit into the slice for a session's queue.
   [[nodiscard]] bool is_slice_full(const SessionSlot& slot) const;
   // Returns the number that identifies the session in its shard's reply.
@@ -167,8 +170,6 @@ class Retained {
   // Schedules the session, because its oldest read may be able to continue.
   void wake(SessionSlot& slot);
   void wake_session_of(const Read& read);
-  // Fits the versions of a new pass to what is owed. Returns false if it has nothing to read.
-  bool plan_pass(Read& read) const;
   // Takes the read out of its session's line until a shard that it is owed serves again.
   void put_off(std::uint64_t number, Read& read, SessionSlot& slot);
   void stop_awaiting(std::uint64_t number, const Read& read);

@@ -135,7 +135,7 @@ void Retained::caught_up(std::uint64_t number, std::vector<std::uint64_t> versio
   probe_->retained_reads_changed(read->second.versions.size() * sizeof(std::uint64_t),
                                  versions.size() * sizeof(std::uint64_t));
   read->second.versions = std::move(versions);
-  if (!plan_pass(read->second)) {
+  if (!read->second.plan_pass(*link_)) {
     put_off(number, read->second, sessions_->at(read->second.subscriber));
     return;
   }

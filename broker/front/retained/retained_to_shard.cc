@@ -63,22 +63,23 @@ void Retained::Read::go_on(std::uint16_t thread_count) {
   }
 }
 
-bool Retained::was_read(const Read& read, mqtt::TopicName topic) const {
-  return std::ranges::any_of(read.told, [&](const records::RetainedPosition& position) {
-    if (position.threads == settings_->thread_count) {
+bool Retained::Read::was_read(const ShardLink& link, std::uint16_t thread_count,
+                              mqtt::TopicName topic) const {
+  return std::ranges::any_of(told, [&](const records::RetainedPosition& position) {
+    if (position.threads == thread_count) {
       return false;  // This read has started after that position.
     }
-    const ShardId shard = link_->shard_of(read.tenant, topic.text());
+    const ShardId shard = link.shard_of(tenant, topic.text());
     const std::uint16_t thread = records::home_of(shard, position.threads).value();
     return thread < position.thread || (thread == position.thread && !position.topic.empty() &&
                                         !routing::topic_before(position.topic, topic.text()));
   });
 }
 
-bool Retained::is_newest(std::uint64_t number, const Read& read, const SessionSlot& slot) {
+bool Retained::Read::is_newest(std::uint64_t number, const SessionSlot& slot) const {
   const auto& by_filter = slot.retained_reads->by_filter;
-  const auto next = by_filter.upper_bound({read.filter, number});
-  return next == by_filter.end() || next->first != read.filter;
+  const auto next = by_filter.upper_bound({filter, number});
+  return next == by_filter.end() || next->first != filter;
 }
 
 Retained::ReadPositions Retained::Read::positions(std::uint16_t thread_count,
@@ -124,7 +125,7 @@ void Retained::hand_to_shard(std::uint64_t number, Read& read, SessionSlot& slot
   const bool has_begun = read.home > 0 || !read.read_to.empty() || home_is_done;
   ReadPositions positions;
   if (slot.session.is_persistent() && has_begun && !read.is_partial && !is_last &&
-      is_newest(number, read, slot)) {
+      read.is_newest(number, slot)) {
     positions = read.positions(settings_->thread_count, home_is_done);
   }
   const bool has_moved = !positions.empty() && positions != read.told;

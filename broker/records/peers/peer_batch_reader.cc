@@ -321,9 +321,7 @@ class PeerBatchReader {
  private:
   std::vector<ShardId> shards(const google::protobuf::RepeatedField<std::uint32_t>& numbers) {
     std::vector<ShardId> all;
-    for (const std::uint32_t one : numbers) {
-      all.push_back(shard(one));
-    }
+    std::ranges::for_each(numbers, [&](std::uint32_t one) { all.push_back(shard(one)); });
     return all;
   }
 

@@ -104,7 +104,6 @@ void BatchExchange::read(NodeId from, PeerBatch& peer_batch) {
   read_as_node(from, peer_batch);
   needs_.outlines.hear(from, peer_batch);
   needs_.witnesses.hear(from, peer_batch);
-  needs_.outages.hear(from, peer_batch);
   read_as_owner(from, peer_batch);
   read_as_leader(from, peer_batch);
   needs_.groups.hear(from, peer_batch);

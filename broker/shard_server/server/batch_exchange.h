@@ -7,7 +7,6 @@
 
 #include "broker/shard_server/server/leading/proposer.h"
 #include "broker/shard_server/server/leases/lease_exchange.h"
-#include "broker/shard_server/server/outages/outage_exchange.h"
 #include "broker/shard_server/server/routes/drains.h"
 #include "broker/shard_server/server/routes/group_exchange.h"
 #include "broker/shard_server/server/routes/outline_exchange.h"
@@ -31,7 +30,6 @@ class BatchExchange {
     WitnessExchange& witnesses;
     GroupExchange& groups;
     Drains& drains;
-    OutageExchange& outages;
   };
   explicit BatchExchange(const Needs& needs) : needs_(needs) {}
 

@@ -27,7 +27,9 @@ void LaneExchange::send(LocalShard& source, const Destination& to, LaneSequence 
   const auto shard = std::get<ShardId>(to);
   constexpr std::uint64_t kRunMessagesMax = 64;  // Each may be for many sessions.
   Run& run = runs_[shard];
-  if (run.next == sequence && sequence < records::after(run.batch.first, kRunMessagesMax) &&
+  // P-30: a newer message must not pass in a batch that is let in for its parked ones.
+  if (std::exchange(run.is_parked, row.is_parked) == row.is_parked && run.next == sequence &&
+      sequence < records::after(run.batch.first, kRunMessagesMax) &&
       run.batch.messages.size() + row.message.size() <= shards_.limits().entry_bytes_max) {
     run.batch.messages += records::aged(row.message, age);
   } else {

@@ -55,6 +55,7 @@ class LaneExchange {
   struct Run {
     records::PublishBatch batch;
     records::LaneSequence next;
+    bool is_parked = false;
   };
 
   void send_run(ShardId to, records::PublishBatch batch);

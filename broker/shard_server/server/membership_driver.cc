@@ -426,17 +426,6 @@ void MembershipDriver::note(const std::optional<membership::Wait>& wait, Instant
   probe_.waits(lasting_wait_);
 }
 
-// Edge nodes may come and go all the time, so nothing waits until the last of them is forgotten.
-bool MembershipDriver::has_former_owner(const LocalShard& local) const {
-  if (local.client.is_down()) {
-    return false;  // Its clients do not come back anyway.
-  }
-  const membership::State& state = *membership_->record().state;
-  return std::ranges::any_of(local.replica->shard().lanes().attachments(), [&](const auto& one) {
-    return !is_edge(one.second.node) && state.find(one.second.node) == nullptr;
-  });
-}
-
 bool MembershipDriver::is_former(NodeId node) const {
   return membership_ && membership_->record().state && membership_->record().state->is_former(node);
 }

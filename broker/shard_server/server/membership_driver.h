@@ -107,9 +107,6 @@ class MembershipDriver {
   // Returns whether the shards should have this node as a witness: every storage node, or in a
   // spread cluster the voters of the meta group.
   [[nodiscard]] bool should_witness(NodeId node) const;
-  // Returns whether a former storage node is still attached to the shard. Its clients
-  // wait for the end of its lease then, wherever they connect (P-9). This node must take part.
-  [[nodiscard]] bool has_former_owner(const LocalShard& local) const;
   // Returns whether the stored state has given this id, and no longer has it.
   [[nodiscard]] bool is_former(NodeId node) const;
   // Returns whether every member had stored such a state at least kOwnerLease ago. It stays true.

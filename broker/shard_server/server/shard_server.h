@@ -18,8 +18,8 @@
 #include "broker/shard_server/server/batch_exchange.h"
 #include "broker/shard_server/server/leader_balancer.h"
 #include "broker/shard_server/server/membership_driver.h"
-#include "broker/shard_server/server/outages/full_shards.h"
 #include "broker/shard_server/server/routes/cutoff_exchange.h"
+#include "broker/shard_server/server/routes/full_shards.h"
 #include "broker/shard_server/server/storage/shard_storage.h"
 
 namespace godwit::shard_server {
@@ -148,11 +148,11 @@ class ShardServer {
   LeaderBalancer balancer_;
   RetainedBarriers barriers_;
   OutlineExchange outlines_;
+  OutageExchange outages_;
   WitnessExchange witnesses_;
   GroupExchange groups_;
   Drains drains_;
   CutoffExchange cutoffs_;
-  OutageExchange outages_;
   FullShards full_shards_;
   BatchExchange batches_;
   Applier applier_;

@@ -41,6 +41,7 @@ void WitnessExchange::meet(NodeId node) {
 }
 
 void WitnessExchange::hear(NodeId from, const records::PeerBatch& peer_batch) {
+  needs_.outages.hear(from, peer_batch);
   if (peer_batch.witness_query.number != 0) {
     needs_.sessions.to(from).witness_reply =
         witness().answer(from, peer_batch.witness_query, needs_.shards.now());

@@ -13,6 +13,7 @@
 
 #include "broker/shard_server/common/witnesses.h"
 #include "broker/shard_server/server/membership_driver.h"
+#include "broker/shard_server/server/routes/outage_exchange.h"
 
 namespace godwit::shard_server {
 
@@ -23,6 +24,7 @@ class WitnessExchange {
     PeerSessions& sessions;
     Leases& held;
     MembershipDriver& members;
+    OutageExchange& outages;  // Its loans stand in for missing vouches.
   };
   explicit WitnessExchange(const Needs& needs);
 

@@ -1,6 +1,8 @@
-#include "broker/shard_server/server/outages/outage_exchange.h"
+#include "broker/shard_server/server/routes/outage_exchange.h"
 
 #include <algorithm>
+#include <functional>
+#include <utility>
 
 #include "base/telemetry/rare_branch.h"
 #include "broker/shard_server/common/mutant.h"
@@ -35,7 +37,9 @@ void OutageExchange::look(Instant now) {
     return;
   }
   const bool may_have_lent =
-      is_first && !self.is_edge && needs_.sessions.partners().size() >= kVouchesMin;
+      is_first && was_member_ && !self.is_edge &&
+      std::cmp_greater_equal(
+          std::ranges::count_if(needs_.sessions.partners(), std::not_fn(is_edge)), kVouchesMin);
   records::OutageQuery query;
   for (const KnownShard& known : std::as_const(needs_.shards).known()) {
     const ShardId shard = known.id();

@@ -58,6 +58,7 @@ class OutageExchange {
   void park_messages(ShardId to);
 
   Needs needs_;
+  const bool was_member_ = needs_.shards.identity().node != NodeId();  // Before this process.
   std::map<ShardId, Outage> outages_;  // These shards give no lease.
   std::map<ShardId, Instant> holds_;   // See FrontRoutes::hold_at.
   std::deque<Instant> queries_;        // The times of the latest, up to `last_query_`.
