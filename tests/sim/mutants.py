@@ -41,11 +41,12 @@ THEMES = {
     "many": {540},
     "moves": {*range(541, 560)},
     "three": {211, *range(332, 337), 340, 341, 344, 346, *range(359, 400), *range(412, 430), *range(600, 610),
-              620, 621, 704, *range(706, 710), 711, 712, 714, 715, 716, 718, 719},
+              620, 621, 704, *range(706, 710), 711, 712, 714, 715, 716, 718, 719, 731},
 }
 OF_THE_MODEL = {*range(382, 385), *range(417, 421)}  # These bugs show without any fault.
 # These bugs need a script of a cluster, most of them with edge nodes, witnesses or workers.
-OF_CLUSTER_SCENARIOS = {369, 393, *range(610, 620), *range(650, 670), 710, 713, 717, 722, 723}
+OF_CLUSTER_SCENARIOS = {369, 393, *range(610, 620), *range(650, 670), 710, 713, 717, 722, 723,
+                        *range(725, 731), *range(732, 736)}
 OF_STORMS = {395, 427}  # These bugs need a load that makes a node slow.
 OF_THE_STORE = {422, 423}  # These bugs show without any fault, in a single node with its store.
 # These bugs run only when they are named. They take tens of thousands of seeds or are never found,

@@ -1,47 +1,9 @@
 // Among five storage nodes, a shard without a majority stops only what needs it (P-1).
 
-#include "tests/sim/scenarios/scenario.h"
+#include "tests/sim/scenarios/outage.h"
 
 namespace godwit::testkit {
 namespace {
-
-class Outage : public Scenario {
- protected:
-  static constexpr std::size_t kEdgePlace = 5;
-
-  void SetUp() override {
-    for (const std::size_t place : {3U, 4U}) {
-      cluster_.start(place);
-      cluster_.await_ready(place);
-    }
-    cluster_.start_edge(kEdgePlace);
-    pass(12);
-    for (one_ = 0; one_ < 5; ++one_) {
-      for (other_ = 0; other_ < one_; ++other_) {
-        if (votes(one_, 0) && votes(other_, 0) && !(votes(one_, 1) && votes(other_, 1))) {
-          while (votes(third_, 0)) {
-            ++third_;
-          }
-          return;
-        }
-      }
-    }
-    FAIL() << "shards 0 and 1 have the same voters";
-  }
-  [[nodiscard]] bool votes(std::size_t place, std::uint16_t shard) {
-    return membership::votes_on(server(0).shards().core(ShardId(shard)).configuration(),
-                                shard_server::node_at(place));
-  }
-  void kill_two() {
-    cluster_.kill(one_);
-    cluster_.kill(other_);
-  }
-
-  // These two are a majority of shard 0, and not of shard 1. The third has no vote in shard 0.
-  std::size_t one_ = 0;
-  std::size_t other_ = 0;
-  std::size_t third_ = 0;
-};
 
 TEST_F(Outage, two_dead_nodes_stop_only_the_publishes_for_their_shards) {
   subscriber(third_, 0, "lost");
@@ -80,9 +42,11 @@ TEST_F(Outage, publishes_on_their_way_to_a_lost_shard_end_unanswered_and_hold_up
   publish(*publishers[1], topic, "x", true);
   publish(*publishers[2], name_in(0), "x", true);
   pass(10);
-  for (TestClient* one : publishers) {
+  for (TestClient* one : {publishers[0], publishers[2]}) {
     EXPECT_EQ(one->expect<mqtt::Disconnect>().reason_code, mqtt::ReasonCode::kServerBusy);
   }
+  // Its copy is parked (P-30) at about the time at which its wait ends.
+  EXPECT_TRUE(!publishers[1]->open() || is_accepted(*publishers[1]));
   cluster_.subscribe(cluster_.connect(kEdgePlace, mover, persistent_v5()), "new",
                      mqtt::Qos::kAtLeastOnce);
 }

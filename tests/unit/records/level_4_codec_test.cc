@@ -123,5 +123,36 @@ TEST_F(Level4Codec, refuses_a_cutoff_or_reader_with_an_unknown_shard) {
   }
 }
 
+TEST_F(Level4Codec, gives_back_what_is_stored_for_a_lost_shard) {
+  Entry entry;
+  entry.commands.emplace_back(OutboxDone{ShardId(0), LaneSequence(2), true});
+  const OutboxRow parked{.message = plain_, .is_parked = true};
+  const DueWillRow awaited{.places = 1, .receipt_from = ShardId(0)};
+  const SessionRow clean{.has_clean_routes = true};
+  EXPECT_TRUE(decode_entry(encode(entry)).value() == entry);
+  EXPECT_TRUE(decode_outbox(encode(parked)).value() == parked);
+  EXPECT_TRUE(decode_due_will(encode(awaited)).value() == awaited);
+  EXPECT_TRUE(decode_session(encode(clean)).value() == clean);
+  entry.commands.emplace_back(OutboxDone{NodeId(1), LaneSequence(2), true});
+  EXPECT_FALSE(decode_entry(encode(entry)).has_value());
+}
+
+TEST_F(Level4Codec, gives_back_the_news_of_an_outage) {
+  PeerBatch batch;
+  batch.parked.push_back({ShardId(1), ShardId(3), LaneSequence(4)});
+  batch.outage_query = {5, {ShardId(0), ShardId(2)}, {ShardId(2)}};
+  batch.outage_reports.push_back({ShardId(2), 6, true, true, std::chrono::milliseconds(7), 8, 9});
+  const Bytes bytes = encode(std::move(batch));
+  PeerBatch back = decode_peer_batch(bytes, 4).value();
+  EXPECT_EQ(back.parked.at(0).last, LaneSequence(4));
+  EXPECT_EQ(back.outage_query.silent.size(), 2U);
+  EXPECT_EQ(back.outage_query.lacking.at(0), ShardId(2));
+  const OutageReport report = back.outage_reports.at(0);
+  EXPECT_TRUE(report.query == 6 && report.is_down && report.is_excluded);
+  EXPECT_TRUE(report.loan.count() == 7 && report.routes == 8 && report.applied == 9);
+  EXPECT_TRUE(encode(std::move(back)) == bytes);
+  EXPECT_FALSE(decode_peer_batch(bytes, 3).has_value());
+}
+
 }  // namespace
 }  // namespace godwit::records

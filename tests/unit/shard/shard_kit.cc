@@ -36,6 +36,9 @@ struct Words {
   std::string operator()(const records::Cutoff& cutoff) const {
     return fmt::format("cutoff for node {}", cutoff.node.value());
   }
+  std::string operator()(const records::Parked& parked) const {
+    return fmt::format("parked for shard {} to {}", parked.to.value(), parked.last.value());
+  }
   std::string operator()(const LaneRefused& refused) const {
     if (!refused.cutoffs.empty()) {
       return fmt::format("lane misses cutoffs at {}", refused.expected.value());

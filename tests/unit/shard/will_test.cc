@@ -202,5 +202,42 @@ TEST_F(WillTest, can_be_replaced_and_removed) {
   EXPECT_THAT(kit_.apply(Close{.by = by, .keeps_will = true}), IsEmpty());
 }
 
+// P-30
+TEST_F(WillTest, that_is_parked_lets_its_client_in_and_stays_in_the_outbox) {
+  const ShardId lost(9);
+  const LaneSequence first(1);
+  kit_.apply(Close{.by = open(0), .keeps_will = true});
+  kit_.apply(kit_.open_command("a"));
+  fire(1);
+  kit_.flush();
+  const OutboxDone park{lost, LaneSequence(5), true};
+  EXPECT_THAT(kit_.apply(park), ElementsAre("parked for shard 9 to 1", "opened 1 epoch 2 present"));
+  for (int round = 0; round < 2; ++round) {
+    const Outboxes& outboxes = kit_.shard().outboxes();
+    EXPECT_TRUE(outboxes.waits(lost, first));
+    EXPECT_FALSE(outboxes.is_awaited(lost, first));
+    EXPECT_THAT(kit_.apply(park), ElementsAre("parked for shard 9 to 1"));
+    EXPECT_EQ(outboxes.parked_bytes(), record({"w", "gone"}).size());
+    kit_.flush();
+    kit_.restart();
+  }
+  EXPECT_THAT(kit_.apply(OutboxDone{lost, first}), IsEmpty());
+  EXPECT_EQ(kit_.shard().outboxes().parked_bytes(), 0U);
+}
+
+TEST_F(WillTest, waits_for_no_receipt_of_a_lost_shard_also_after_a_reload) {
+  const records::Will retained{record({.topic = "w", .payload = "gone", .retain = true}), 0};
+  kit_.apply(Close{.by = kit_.open("a", {.will = retained}), .keeps_will = true});
+  kit_.apply(WillFire{SessionNumber(1),
+                      WillNumber(1),
+                      {.retained = ShardId(9), .is_ordered = true, .is_versioned = true}});
+  kit_.apply(OutboxDone{ShardId(9), LaneSequence(1)});
+  kit_.flush();
+  kit_.restart();
+  EXPECT_TRUE(kit_.shard().wills().await_receipts_of(ShardId(9)));
+  kit_.apply(OutboxDone{ShardId(9), LaneSequence(1), true});
+  EXPECT_EQ(kit_.shard().wills().bytes(), 0U);
+}
+
 }  // namespace
 }  // namespace godwit::shard

@@ -36,5 +36,15 @@ TEST(Delay, forgets_a_way_that_is_no_more) {
   EXPECT_EQ(last, milliseconds(0));
 }
 
+TEST(Delay, is_at_most_what_a_round_trip_has_shown) {
+  Delay delay;
+  delay.hear(milliseconds(0), kStart);
+  const Instant later = kStart + milliseconds(6'000);
+  delay.bound(milliseconds(1'000), milliseconds(9'000), later);
+  EXPECT_EQ(delay.hear(milliseconds(1'000), later), milliseconds(5'000));
+  delay.bound(milliseconds(1'000), milliseconds(200), later);
+  EXPECT_EQ(delay.hear(milliseconds(1'000), later), milliseconds(200));
+}
+
 }  // namespace
 }  // namespace godwit::shard_server

@@ -33,7 +33,7 @@ Bits routes_for(const Machine& machine, std::string_view topic) {
                                 all);
   Bits shards = 0;
   for (const routing::Destination& one : all) {
-    shards |= one.kind == routing::Destination::Kind::kShard ? bit(one.number) : 0;
+    shards |= one.kind == routing::Destination::Kind::kShard ? bit(one.shard().value()) : 0;
   }
   return shards;
 }
