@@ -3,7 +3,7 @@ add_room(admin
           agent/agent.cc agent/node_status.cc agent/scans.cc agent/stored_access.cc
           agent/shard_answers.cc agent/trace_logs.cc agent/visits.cc
           api/api.cc api/arguments.cc api/call.cc api/continuation.cc api/access/flapping_routes.cc api/openapi.cc api/route.cc
-          api/level_rise.cc api/shard_reader.cc
+          api/cluster/level_rise.cc api/cluster/outage_routes.cc api/shard_reader.cc
           api/masked_options.cc api/connectors/connector_changes.cc api/connectors/connector_routes.cc
           api/connectors/letter.cc api/connectors/letter_queue.cc api/connectors/letter_routes.cc
           api/connectors/letter_sweep.cc api/connectors/requeues.cc api/connectors/survey.cc
@@ -20,7 +20,7 @@ add_room(admin
   HEADERS cluster_page.h control.h handlers.h json.h operations.h readiness.h tokens.h workers.h
           agent/agent.h agent/host.h agent/json_values.h agent/node_status.h agent/problem.h
           agent/questions.h agent/scans.h agent/stored_access.h agent/trace_logs.h agent/visits.h
-          agent/shard_answers.h agent/shard_questions.h api/level_rise.h api/shard_reader.h
+          agent/shard_answers.h agent/shard_questions.h api/cluster/level_rise.h api/shard_reader.h
           api/api.h api/arguments.h api/call.h api/continuation.h api/openapi.h api/route.h
           api/masked_options.h api/connectors/letter_step.h api/connectors/reservation.h api/routes/retained_routes.h
           api/connectors/connector_changes.h api/connectors/letter.h api/connectors/letter_queue.h

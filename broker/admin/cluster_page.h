@@ -8,7 +8,7 @@ namespace godwit::admin {
 
 GODWIT_FIELDS(ClusterReplicas, voting, following, copying, missing, receiving, copied_bytes);
 GODWIT_FIELDS(ClusterWait, reason, address, detail);
-GODWIT_FIELDS(ClusterOutage, shards, absent, needed);
+GODWIT_FIELDS(ClusterOutage, shards, absent, needed, lost, excluded);
 GODWIT_FIELDS(MemberFacts, node, address, id, disk, state, reaches, clients, shards_led, zone,
               moves_clients, replicas, replicas_held, replicas_to_move, shards);
 GODWIT_FIELDS(ClusterFacts, nodes, version, level, rebalancing, waits_for, outage, available_level,

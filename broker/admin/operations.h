@@ -68,6 +68,15 @@ struct ClusterOutage {
   // These nodes are down or have lost their data, and vote in shards that have no majority.
   std::vector<std::string> absent;
   std::uint64_t needed = 0;  // Any so many of them give each shard a majority.
+  // See LostShards.
+  std::vector<std::uint16_t> lost = {};
+  std::vector<std::uint16_t> excluded = {};
+};
+
+// Both lists are sorted.
+struct LostShards {
+  std::vector<std::uint16_t> lost;      // Two other storage nodes confirm that these are down.
+  std::vector<std::uint16_t> excluded;  // Publishes leave these of them out.
 };
 
 struct ClusterFacts {

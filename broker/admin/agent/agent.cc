@@ -70,7 +70,8 @@ std::string Agent::answer(std::string_view question) {
                OfShard<HoldingQuestion>, OfShard<MarkQuestion>, OfShard<SessionsQuestion>,
                OfShard<SubscribersQuestion>, OfShard<GroupsQuestion>, OfShard<WaitingQuestion>,
                OfShard<QueuesQuestion>, OfShard<UserQuestion>, OfShard<PrefixQuestion>,
-               OfShard<TableQuestion>>(parse_as<Envelope>(question).value_or(Envelope()));
+               OfShard<TableQuestion>, OfShard<BlockersQuestion>, ExcludeQuestion>(
+          parse_as<Envelope>(question).value_or(Envelope()));
   return text_of(json_of(body ? Envelope{.body = *std::move(body)}
                               : Envelope{std::string(body.error().kind.name), body.error().detail,
                                          body.error().kind.status}));
@@ -234,8 +235,13 @@ Outcome<RecordReply> Agent::reply_to(const RecordQuestion& question) {
     const auto entry = access->stored.find(question.key);
     return (entry ? StoredAccess::value_of(entry->record) : "") == question.value;
   };
-  for (const Instant until = host_.now() + kRecordTime;
-       !(question.key.empty() ? visits_.catch_up(until) : is_in_force());) {
+  const Instant until = host_.now() + kRecordTime;
+  if (const auto current = question.key.empty() ? visits_.catch_up(until) : Outcome<void>();
+      !current) {
+    return problem(kUnavailable,
+                   current.error().detail + " It applies the change when it catches up.");
+  }
+  while (!question.key.empty() && !is_in_force()) {
     if (!visits_.pause(until)) {
       return problem(kUnavailable,
                      "The node is behind, and applies the change when it catches up.");

@@ -72,6 +72,9 @@ class Agent {
   [[nodiscard]] Outcome<ListenersQuestion::Reply> reply_to(const ListenersQuestion& question);
   [[nodiscard]] Outcome<ReloadFacts> reply_to(const ReloadQuestion& question);
   [[nodiscard]] Outcome<LogLevelsReply> reply_to(const LogLevelsQuestion& question);
+  [[nodiscard]] Outcome<LostShards> reply_to(const ExcludeQuestion& question) {
+    return visits_.exclude(question.shards);
+  }
   [[nodiscard]] Outcome<ContinueReply> reply_to(const ContinueQuestion& question) {
     return continuation_(question);
   }

@@ -129,6 +129,8 @@ class Host {
   virtual void on_service(std::function<void()> call) = 0;
   // Describes the shards that `on_shard` would show.
   virtual void describe_shards(std::function<void(std::vector<ShardFacts>)> take) = 0;
+  // Lets publishes leave out those of `shards` that are lost, and then describes all lost ones.
+  virtual void exclude(std::vector<std::uint16_t> shards, std::function<void(LostShards)> take) = 0;
   // Sends a command to the shard's leader, unless there is none by `until`. No reply comes.
   virtual void request(ShardId shard, records::Command command, Instant until) = 0;
   virtual void trace_shards(std::shared_ptr<const session::Traces> traces) = 0;

@@ -425,6 +425,14 @@ struct FlappingQuestion {
 };
 GODWIT_FIELDS(FlappingQuestion, client_id, user, limit, lifts);
 
+GODWIT_FIELDS(LostShards, lost, excluded);
+
+struct ExcludeQuestion {
+  using Reply = LostShards;
+  std::vector<std::uint16_t> shards;
+};
+GODWIT_FIELDS(ExcludeQuestion, shards);
+
 struct ConfigurationReply {
   std::string toml;
 };

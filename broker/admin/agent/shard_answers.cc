@@ -75,6 +75,17 @@ void add_remains(const ReplicaView& replica, std::uint32_t from, std::uint32_t e
   });
 }
 
+std::string shown_filter(std::string_view filter) {
+  if (filter.size() <= Blockers::kFilterBytesMax) {
+    return std::string(filter);
+  }
+  std::size_t size = Blockers::kFilterBytesMax;
+  while ((static_cast<unsigned char>(filter[size]) & 0xC0U) == 0x80U) {
+    --size;  // A character of UTF-8 stays whole.
+  }
+  return std::string(filter.substr(0, size)) + "...";
+}
+
 }  // namespace
 
 Outcome<std::uint64_t> ShardAnswers::wait_for(std::uint64_t applied_min) {
@@ -296,6 +307,52 @@ Outcome<std::optional<std::string>> ShardAnswers::to(const PrefixQuestion& quest
       [&](const ReplicaView& view, auto from, auto end, auto& found) {
         if (!found) {
           found = shard::Directory(*view.shard, view.now).find_below(question.prefix, from, end);
+        }
+      });
+}
+
+// A filter that has left the list never returns, so the counts are exact.
+void Blockers::list(BlockingFilter one) {
+  const auto rank = [](const BlockingFilter& its) {
+    return std::pair(its.filter.find_first_of("+#"), std::string_view(its.filter));
+  };
+  const auto place = std::ranges::lower_bound(filters, rank(one), {}, rank);
+  if (place != filters.end() && place->filter == one.filter) {
+    place->subscriptions += one.subscriptions;
+    return;
+  }
+  filters.insert(place, std::move(one));
+  filters.resize(std::min(filters.size(), kFiltersMax));
+}
+
+Outcome<Blockers> ShardAnswers::to(const BlockersQuestion& question) {
+  const auto is_lost = [&](ShardId id) {
+    return std::ranges::count(question.lost, id.value()) > 0;
+  };
+  const auto add = [&](shard::Sessions& sessions, const shard::DurableSession& its,
+                       Blockers& found) {
+    for (const records::Subscribe::One& one : sessions.subscriptions(its)) {
+      const bool needs_lost = mqtt::TopicFilter::from_checked(one.filter).is_shared()
+                                  ? is_lost(visits_.shard_of(one.filter))
+                                  : is_lost(shard_) && !its.row.has_clean_routes;
+      if (needs_lost && shard::brings_messages(one)) {
+        ++found.subscriptions;
+        found.list({shown_filter(one.filter), 1});
+      }
+    }
+  };
+  const session::Sieve sieve{.has_shares = !is_lost(shard_)};
+  return sweep<Blockers>(
+      [&](const ReplicaView& view, std::uint32_t from, std::uint32_t end, Blockers& found) {
+        shard::Sessions& sessions = view.shard->sessions();
+        shard::Directory directory(*view.shard, view.now);
+        for (auto slot = directory.next(from, end, sieve); slot < end;
+             slot = directory.next(slot + 1, end, sieve)) {
+          const session::SessionView* shown = directory.at(slot);
+          if (const auto* its =
+                  shown != nullptr ? sessions.find(TenantId(), shown->client_id()) : nullptr) {
+            add(sessions, *its, found);
+          }
         }
       });
 }

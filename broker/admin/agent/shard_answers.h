@@ -41,6 +41,7 @@ class ShardAnswers {
   [[nodiscard]] Outcome<UserRemains> to(const UserQuestion& question);
   [[nodiscard]] Outcome<std::optional<std::string>> to(const PrefixQuestion& question);
   [[nodiscard]] Outcome<std::vector<ShardFacts>> to(const TableQuestion& question);
+  [[nodiscard]] Outcome<Blockers> to(const BlockersQuestion& question);
 
  private:
   // Calls `step` with each slice of the slots, and begins anew if the replica is replaced.

@@ -220,6 +220,32 @@ struct PrefixQuestion {
 };
 GODWIT_FIELDS(PrefixQuestion, prefix);
 
+struct BlockingFilter {
+  std::string filter;  // A long one is cut, and ends with "...".
+  std::uint64_t subscriptions = 0;
+};
+GODWIT_FIELDS(BlockingFilter, filter, subscriptions);
+
+struct Blockers {
+  static constexpr std::size_t kFiltersMax = 20;
+  static constexpr std::size_t kFilterBytesMax = 256;
+
+  std::uint64_t subscriptions = 0;      // This also counts those of filters that are left out.
+  std::vector<BlockingFilter> filters;  // Those with the earliest wildcard come first.
+
+  // Changes only `filters`.
+  void list(BlockingFilter one);
+};
+GODWIT_FIELDS(Blockers, subscriptions, filters);
+
+// Asks for the subscriptions whose messages one of these shards would have to store. The member of
+// a group may be in any shard.
+struct BlockersQuestion {
+  using Reply = Blockers;
+  std::vector<std::uint16_t> lost;
+};
+GODWIT_FIELDS(BlockersQuestion, lost);
+
 // The reply describes the shard, and all others of which the node has a replica.
 struct TableQuestion {
   using Reply = std::vector<ShardFacts>;

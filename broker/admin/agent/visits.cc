@@ -1,5 +1,7 @@
 #include "broker/admin/agent/visits.h"
 
+#include <fmt/format.h>
+
 #include <condition_variable>
 #include <mutex>
 #include <optional>
@@ -99,22 +101,45 @@ Outcome<std::vector<ShardFacts>> Visits::describe_shards() {
   return all;
 }
 
-bool Visits::catch_up(Instant until) {
+Outcome<LostShards> Visits::exclude(const std::vector<std::uint16_t>& shards) {
+  LostShards found;
+  auto visited = keep_appointment([&](auto its) { host_.exclude(shards, std::move(its)); },
+                                  std::function([&](LostShards told) { found = std::move(told); }));
+  // The turn between two visits tells the fronts.
+  visited = visited ? shard_server([] {}) : visited;
+  return after(visited ? fronts([](front::Front& /*front*/, front::Turn& /*turn*/) {}) : visited,
+               found);
+}
+
+Outcome<void> Visits::catch_up(Instant until, std::optional<ShardId> only) {
   std::optional<std::uint64_t> ticket;
   bool is_reached = false;
+  std::vector<ShardId> missed;  // They may be those of a later barrier, which covers this one.
   const auto look = [&](front::Front& its, front::Turn& turn) {
     if (!ticket) {
       ticket = its.steering(turn).catch_up();
     }
     is_reached = its.steering(turn).has_reached(*ticket);
+    missed = its.steering(turn).missed_shards();
   };
   while (!front(ThreadIndex(0), look) || !is_reached) {
     if (!pause(until)) {
-      return false;
+      return problem(kUnavailable, "It is behind, or reaches no majority.");
     }
   }
+  std::vector<std::uint16_t> needed;
+  for (const ShardId one : missed) {
+    if (one == only.value_or(one)) {
+      needed.push_back(one.value());
+    }
+  }
+  if (!needed.empty()) {
+    return problem(kUnavailable, fmt::format("It reaches no majority of these shards: {}.",
+                                             fmt::join(needed, ", ")));
+  }
   // Each thread takes its mail in order, and the fronts hand records on to the service thread.
-  return fronts([](front::Front& /*front*/, front::Turn& /*turn*/) {}) && service([] {});
+  const auto visited = fronts([](front::Front& /*front*/, front::Turn& /*turn*/) {});
+  return visited ? service([] {}) : visited;
 }
 
 std::uint32_t Visits::part_count() const {

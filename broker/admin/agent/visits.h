@@ -7,6 +7,7 @@
 
 #include <atomic>
 #include <functional>
+#include <optional>
 #include <string_view>
 #include <utility>
 
@@ -34,9 +35,12 @@ class Visits {
   [[nodiscard]] Outcome<std::uint64_t> applied(ShardId shard);
   Outcome<void> service(const std::function<void()>& call);
   [[nodiscard]] Outcome<std::vector<ShardFacts>> describe_shards();
-  // Returns true when the shards, the retained messages and Host::access of this node have all that
-  // any node had acknowledged before the call. Returns false if that is not confirmed by `until`.
-  [[nodiscard]] bool catch_up(Instant until);
+  // See Host::exclude. The fronts know the result.
+  [[nodiscard]] Outcome<LostShards> exclude(const std::vector<std::uint16_t>& shards);
+  // Returns when the shards, the retained messages and Host::access of this node have all that any
+  // node had acknowledged before the call; with `only`, all in that shard. It fails at once if a
+  // shard that counts is down, and else at `until`. The problem has a sentence that says why.
+  [[nodiscard]] Outcome<void> catch_up(Instant until, std::optional<ShardId> only = {});
 
   // The parts of a node are its shards, and then its fronts.
   [[nodiscard]] std::uint32_t part_count() const;

@@ -83,18 +83,30 @@ bool Call::is_ready() const {
          readiness == Readiness::kRebalancing;
 }
 
+std::optional<ShardId> Call::only_shard(const Route& route) const {
+  const std::string name = text(std::string(route.shard_by).c_str());
+  const bool names_many =
+      route.shard_by != kClientParameter.name && name.find_first_of("+#") != std::string::npos;
+  return name.empty() || names_many ? std::nullopt : std::optional(visits().shard_of(name));
+}
+
 Outcome<void> Call::catch_up(const Route& route) {
   if (!route.reads_replicas) {
     return {};
   }
   // During an outage, a read does not wait.
   const bool is_change = route.method != "GET";
-  has_caught_up_ = (is_change || is_ready()) && visits().catch_up(host().now() + kCatchUpTime);
+  has_caught_up_ = false;
+  if (is_change || is_ready()) {
+    const auto current = visits().catch_up(host().now() + kCatchUpTime, only_shard(route));
+    has_caught_up_ = current.has_value();
+    why_behind_ = current ? "" : ' ' + current.error().detail;
+  }
   if (is_change && !*has_caught_up_) {
     return problem(
         kUnavailable,
-        "Nothing is changed. This node cannot confirm that it has all that was "
-        "acknowledged: it is behind, or reaches no majority. Try again, or at another node.");
+        "Nothing is changed. This node cannot confirm that it has all that was acknowledged." +
+            why_behind_ + " Try again, or at another node.");
   }
   return {};
 }
@@ -102,7 +114,8 @@ Outcome<void> Call::catch_up(const Route& route) {
 void Call::note_if_behind(std::vector<Missing>& missing) const {
   if (!(has_caught_up_.has_value() ? *has_caught_up_ : is_ready())) {
     missing.push_back(
-        {own_name(), "It is not ready or is behind, so what it has stored may be out of date."});
+        {own_name(),
+         "It is not ready or is behind, so what it has stored may be out of date." + why_behind_});
   }
 }
 

@@ -65,6 +65,7 @@ class Call {
   // Waits until this node has all that was acknowledged before, if the route needs that. Without a
   // confirmation a change fails, and a read goes on with the note of `note_if_behind`.
   [[nodiscard]] Outcome<void> catch_up(const Route& route);
+  // With Route::shard_by, this holds only for that shard.
   [[nodiscard]] bool has_caught_up() const { return has_caught_up_.value_or(false); }
 
   [[nodiscard]] const Operator& who() const { return who_; }
@@ -119,6 +120,7 @@ class Call {
 
  private:
   [[nodiscard]] bool is_ready() const;
+  [[nodiscard]] std::optional<ShardId> only_shard(const Route& route) const;
   [[nodiscard]] Gathered<std::string> exchange(const Envelope& question, const std::string& only,
                                                Duration time) const;
   [[nodiscard]] static tl::unexpected<Problem> bad_cursor();
@@ -127,6 +129,7 @@ class Call {
   const Operator& who_;
   const Json& arguments_;
   std::optional<bool> has_caught_up_;  // It is empty if the route does not wait.
+  std::string why_behind_;
 };
 
 // Returns a cursor that needs no escapes in a query.

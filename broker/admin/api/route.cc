@@ -40,7 +40,7 @@ std::span<const Route> routes() {
               about_processes(trace_routes()), access_routes(), about_processes(flapping_routes()),
               about_sessions(connector_routes()), about_sessions(letter_routes()),
               about_processes(listener_routes()), about_processes(node_routes()),
-              about_processes(history_routes())});
+              about_processes(history_routes()), about_processes(outage_routes())});
   return kAll;
 }
 

@@ -60,6 +60,8 @@ struct Route {
   bool is_continued = false;
   // The handler needs replicas or a disk, so an edge node passes the request to a storage node.
   bool needs_storage = false;
+  // The handler reads only the shard of this argument: a client id, or a topic without wildcards.
+  std::string_view shard_by = {};
 
   enum class Place : std::uint8_t { kPath, kQuery, kBody };
   [[nodiscard]] Place place_of(const Parameter& parameter) const;
@@ -67,7 +69,7 @@ struct Route {
 
 [[nodiscard]] std::span<const Route> routes();
 
-// Each of these is in the file of its name in routes/, access/ or connectors/.
+// Each of these is in the file of its name in routes/, access/, cluster/ or connectors/.
 [[nodiscard]] std::vector<Route> client_routes();
 [[nodiscard]] std::vector<Route> list_routes();
 [[nodiscard]] std::vector<Route> listener_routes();
@@ -79,6 +81,7 @@ struct Route {
 [[nodiscard]] std::vector<Route> user_routes();
 [[nodiscard]] std::vector<Route> user_import_routes();
 [[nodiscard]] std::vector<Route> node_routes();
+[[nodiscard]] std::vector<Route> outage_routes();
 [[nodiscard]] std::vector<Route> connector_routes();
 [[nodiscard]] std::vector<Route> letter_routes();
 [[nodiscard]] std::vector<Route> flapping_routes();

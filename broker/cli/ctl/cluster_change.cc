@@ -325,6 +325,25 @@ int run_command(const ClusterCopiesCommand& command) {
   return command.json ? print_text(admin::text_of(*answer) + '\n') : *exit_code;
 }
 
+int run_command(const ClusterExcludeCommand& command) {
+  if (command.all != command.shards.empty()) {
+    return config::report({Error{"name the shards, or give --all"}});
+  }
+  const auto node = RunningNode::find(command.sources, command.directory, command.remote);
+  if (!node) {
+    return config::report(node.error());
+  }
+  admin::Json body;
+  body["shards"] = command.all ? "all" : fmt::to_string(fmt::join(command.shards, ","));
+  body["accept_loss"] = command.accept_loss;
+  const auto done = node->call("POST", "cluster/exclude", body);
+  if (!done) {
+    return complain(done.error().status == admin::kNotFound.status ? kEarlierVersion
+                                                                   : done.error().text);
+  }
+  return print_text(cell_of(*done, "message") + '\n');
+}
+
 int run_command(const ClusterRaiseLevelCommand& command) {
   const auto print = [&](const admin::Json& answer) {
     return print_text((command.json ? admin::text_of(answer) : cell_of(answer, "message")) + '\n');

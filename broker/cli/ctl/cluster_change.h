@@ -1,5 +1,5 @@
-// `godwit cluster remove`, `rebalance`, `raise-level` and `copies` give a command to the node on
-// this machine, and show its progress until it is done. Each returns an exit code.
+// `godwit cluster remove`, `rebalance`, `exclude`, `raise-level` and `copies` give a command to the
+// node on this machine, and show its progress until it is done. Each returns an exit code.
 #pragma once
 
 #include <cstdint>
@@ -43,6 +43,15 @@ struct ClusterCopiesCommand {
   bool json = false;
 };
 
+struct ClusterExcludeCommand {
+  config::ConfigSources sources;
+  std::string directory;
+  RemoteNode remote;
+  std::vector<std::uint16_t> shards;
+  bool all = false;
+  bool accept_loss = false;
+};
+
 // A MoveEstimate says how far moves have come, and how long the rest takes at their pace so far.
 class MoveEstimate {
  public:
@@ -57,6 +66,7 @@ class MoveEstimate {
 };
 
 [[nodiscard]] int run_command(const ClusterCopiesCommand& command);
+[[nodiscard]] int run_command(const ClusterExcludeCommand& command);
 [[nodiscard]] int run_command(const ClusterRemoveCommand& command);
 [[nodiscard]] int run_command(const ClusterRebalanceCommand& command);
 [[nodiscard]] int run_command(const ClusterRaiseLevelCommand& command);

@@ -48,6 +48,12 @@ constexpr const char* kCopiesFooter =
     "and it can be repeated."
     "\n\nExit codes: 0 done, 1 refused or not confirmed, or no node answered, 2 the command line "
     "or the configuration is wrong.";
+constexpr const char* kExcludeFooter =
+    "Publishes that match a persistent session or a group of a shard without a majority are "
+    "refused. After this command they are acknowledged, and those subscribers never get them. That "
+    "cannot be called off, and ends when the shard serves again."
+    "\n\nExit codes: 0 done, 1 refused or not confirmed, or no node answered, 2 the command line "
+    "or the configuration is wrong.";
 
 class ClusterSubcommand final : public Subcommand {
  public:
@@ -58,7 +64,8 @@ class ClusterSubcommand final : public Subcommand {
         rebalance_(*app_.add_subcommand("rebalance", "Spread the clients evenly over the nodes")),
         raise_level_(
             *app_.add_subcommand("raise-level", "Complete an upgrade, and give up the way back")),
-        copies_(*app_.add_subcommand("copies", "Keep three or five copies of each shard")) {
+        copies_(*app_.add_subcommand("copies", "Keep three or five copies of each shard")),
+        exclude_(*app_.add_subcommand("exclude", "Let publishes go on without lost shards")) {
     app_.require_subcommand(1);
     app_.footer(kClusterFooter);
 
@@ -68,6 +75,14 @@ class ClusterSubcommand final : public Subcommand {
     status_.add_flag("--json", status_command_.json, "Print the page itself instead of a table");
     status_.add_flag("--check", status_command_.check, "Say by the exit code whether all is well");
     status_.add_flag("--shards", status_command_.shards, "Also show which node has which shard");
+    status_
+        .add_option("--token-file", status_command_.remote.token_file,
+                    "A file with a token, to show the filters that lost shards block")
+        ->type_name("FILE");
+    status_
+        .add_option("--directory", status_command_.directory,
+                    "The storage.directory of a node on this machine, instead of the token")
+        ->type_name("FOLDER");
 
     remove_.footer(kRemoveFooter);
     remove_
@@ -105,6 +120,7 @@ class ClusterSubcommand final : public Subcommand {
     copies_.add_flag("--json", copies_command_.json, "Print only the result, as JSON");
     add_node_flags(copies_, copies_command_.sources, copies_command_.directory,
                    copies_command_.remote);
+    add_exclude_flags();
   }
 
   [[nodiscard]] std::optional<Command> chosen() const override {
@@ -117,6 +133,9 @@ class ClusterSubcommand final : public Subcommand {
     if (raise_level_.parsed()) {
       return raise_level_command_;
     }
+    if (exclude_.parsed()) {
+      return exclude_command_;
+    }
     if (copies_.parsed()) {
       return copies_command_;
     }
@@ -124,17 +143,30 @@ class ClusterSubcommand final : public Subcommand {
   }
 
  private:
+  void add_exclude_flags() {
+    exclude_.footer(kExcludeFooter);
+    exclude_.add_option("shards", exclude_command_.shards, "The numbers that `status` names")
+        ->type_name("N");
+    exclude_.add_flag("--all", exclude_command_.all, "All shards that are lost now");
+    exclude_.add_flag("--accept-loss", exclude_command_.accept_loss,
+                      "Agree that their sessions and groups miss acknowledged messages");
+    add_node_flags(exclude_, exclude_command_.sources, exclude_command_.directory,
+                   exclude_command_.remote);
+  }
+
   CLI::App& app_;
   CLI::App& status_;
   CLI::App& remove_;
   CLI::App& rebalance_;
   CLI::App& raise_level_;
   CLI::App& copies_;
+  CLI::App& exclude_;
   ClusterStatusCommand status_command_;
   ClusterRemoveCommand remove_command_;
   ClusterRebalanceCommand rebalance_command_;
   ClusterRaiseLevelCommand raise_level_command_;
   ClusterCopiesCommand copies_command_;
+  ClusterExcludeCommand exclude_command_;
 };
 
 }  // namespace

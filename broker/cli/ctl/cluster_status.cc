@@ -62,10 +62,24 @@ std::optional<admin::ClusterOutage> guess_outage(const admin::ClusterFacts& page
   return admin::ClusterOutage{groups - led, absent, absent.size() - 1};
 }
 
+std::string lost_lines(const admin::ClusterOutage& outage) {
+  std::string lines =
+      fmt::format("Lost shards: {}. Clients and publishes that need them are refused.\n",
+                  fmt::join(outage.lost, ", "));
+  if (!outage.excluded.empty()) {
+    lines +=
+        fmt::format("Excluded shards: {}. Their sessions and groups miss what is published now.\n",
+                    fmt::join(outage.excluded, ", "));
+  }
+  return lines;
+}
+
 std::string outage_lines(const admin::ClusterOutage& outage) {
   const std::string what =
-      fmt::format("{} {} no leader, so publishes at QoS 1 and 2 are not acknowledged.\n",
-                  outage.shards, outage.shards == 1 ? "shard has" : "shards have");
+      !outage.lost.empty()
+          ? lost_lines(outage)
+          : fmt::format("{} {} no leader, so publishes at QoS 1 and 2 are not acknowledged.\n",
+                        outage.shards, outage.shards == 1 ? "shard has" : "shards have");
   if (outage.absent.empty()) {
     return what + "A majority runs. If no election ends this within seconds, see the logs.\n";
   }
@@ -238,6 +252,63 @@ Result<Value> read_status_page(std::string_view text, Value (*read)(const admin:
   }
 }
 
+bool may_block(const admin::ClusterFacts& page) {
+  return page.outage && page.outage->lost != page.outage->excluded;
+}
+
+Result<admin::Json> ask_for_blocking(const ClusterStatusCommand& command) {
+  const bool has_token = !command.remote.token_file.empty();
+  // The node on this machine may belong to another cluster than the one that --http names.
+  if (!has_token && command.directory.empty() &&
+      command.remote.address != ClusterStatusCommand().remote.address) {
+    return fail(Error{"they need --token-file or --directory."});
+  }
+  const auto node = RunningNode::find(command.sources, command.directory,
+                                      has_token ? command.remote : RemoteNode());
+  if (!node) {
+    return fail(node.error().front());
+  }
+  auto answer = node->call("GET", "cluster/blocking");
+  if (!answer) {
+    return fail(Error{answer.error().text});
+  }
+  return Result<admin::Json>(tl::in_place, *std::move(answer));
+}
+
+std::string blocking_lines(const admin::Json& blocking) {
+  constexpr std::string_view kColumns = "subscriptions filter";
+  std::vector<TableRow> rows{heading_of(kColumns)};
+  for (const admin::Json& one : blocking.value("filters", admin::Json::array())) {
+    rows.push_back(row_of(one, kColumns));
+  }
+  std::string lines =
+      fmt::format("Subscriptions that block publishes: {}.\n", cell_of(blocking, "subscriptions"));
+  lines += rows.size() > 1 ? TableLayout().lines_of(rows) : "";
+  for (const admin::Json& one : blocking.value("missing", admin::Json::array())) {
+    lines += "There may be more. " + cell_of(one, "reason") + '\n';
+  }
+  return lines;
+}
+
+std::string status_output(const ClusterStatusCommand& command, const std::string& page,
+                          const std::string& table) {
+  if (!read_status_page(page, may_block).value_or(false)) {
+    return command.json ? page : table;
+  }
+  const auto blocking = ask_for_blocking(command);
+  if (command.json) {
+    admin::Json whole = admin::parse_json(page).value_or(admin::Json::object());
+    whole["blocking"] = blocking ? *blocking : admin::Json();
+    return admin::text_of(whole) + '\n';
+  }
+  return table + '\n' +
+         (blocking
+              ? blocking_lines(*blocking)
+              : "The filters that block publishes are not shown: " + blocking.error().text + '\n') +
+         "`godwit cluster exclude --all --accept-loss` lets publishes go on without these "
+         "subscribers.\n";
+}
+
 }  // namespace
 
 Result<std::string> cluster_table(std::string_view page, bool with_shards) {
@@ -270,7 +341,7 @@ int run_command(const ClusterStatusCommand& command) {
                page ? command.remote.address + ": " : "", table.error().text);
     return os::kExitFailure;
   }
-  if (print_text(command.json ? *page : *table) != os::kExitOk) {
+  if (print_text(status_output(command, *page, *table)) != os::kExitOk) {
     return os::kExitFailure;
   }
   if (!command.check) {

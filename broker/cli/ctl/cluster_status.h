@@ -14,6 +14,9 @@ struct ClusterStatusCommand {
   bool json = false;   // If false, the output is a table.
   bool check = false;  // The exit code says how the cluster is.
   bool shards = false;
+  // Filters are not public. Without a token, they come from the node on this machine.
+  std::string directory = {};
+  config::ConfigSources sources = {};
 };
 
 // Returns the table for people. The page may come from any version, or from another program. Its

@@ -177,6 +177,20 @@ void NodeHost::describe_shards(std::function<void(std::vector<admin::ShardFacts>
   });
 }
 
+void NodeHost::exclude(std::vector<std::uint16_t> shards,
+                       std::function<void(admin::LostShards)> take) {
+  needs_.shards.post([&view = needs_.shards.cluster(), chosen = std::move(shards),
+                      its = std::move(take)](shard_server::ShardServer& server) {
+    for (const std::uint16_t number : chosen) {
+      if (server.outages().is_lost(ShardId(number))) {
+        server.outages().exclude(ShardId(number));
+        view.hurry();
+      }
+    }
+    its(lost_shards_of(server));
+  });
+}
+
 void NodeHost::request(ShardId shard, records::Command command, Instant until) {
   needs_.shards.post([shard, its = std::move(command), until](shard_server::ShardServer& server) {
     server.request({ThreadIndex(0), shard, records::Token(), its, until});

@@ -57,6 +57,8 @@ class NodeHost final : public admin::Host {
   void on_shard(ShardId shard, std::function<void(const admin::ReplicaView&)> call) override;
   void on_service(std::function<void()> call) override { needs_.service.post(std::move(call)); }
   void describe_shards(std::function<void(std::vector<admin::ShardFacts>)> take) override;
+  void exclude(std::vector<std::uint16_t> shards,
+               std::function<void(admin::LostShards)> take) override;
   void request(ShardId shard, records::Command command, Instant until) override;
   void trace_shards(std::shared_ptr<const session::Traces> traces) override;
   void trace_links(std::shared_ptr<const session::Traces> traces) override;

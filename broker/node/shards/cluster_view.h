@@ -39,6 +39,20 @@ struct ClusterKnowledge {
 // Returns the content of /cluster.
 [[nodiscard]] admin::ClusterFacts describe_cluster(const ClusterKnowledge& facts, Instant now);
 
+// Thread: the shard server's.
+[[nodiscard]] inline admin::LostShards lost_shards_of(shard_server::ShardServer& server) {
+  admin::LostShards all;
+  for (std::uint16_t number = 0; number < server.shards().identity().shard_count; ++number) {
+    if (server.outages().is_lost(ShardId(number))) {
+      all.lost.push_back(number);
+      if (server.outages().is_excluded(ShardId(number))) {
+        all.excluded.push_back(number);
+      }
+    }
+  }
+  return all;
+}
+
 class ClusterView {
  public:
   // A Snapshot is what the shard server knew at the last exchange.
@@ -85,7 +99,7 @@ class ClusterView {
   // Says whether 0.3.0 runs here and may have connectors. It reserves their names in its fronts,
   // and relies on the other nodes to do the same. Any thread may ask.
   [[nodiscard]] bool has_member_with_fixed_names() const;
-  // Returns true if, by gossip, no majority of the nodes has disk space for published messages.
+  // Returns true if, by gossip, no shard has a majority of voters with disk space.
   [[nodiscard]] bool is_full() const { return is_full_; }
   // Returns true if, by gossip, the other nodes could store what this node has no space for.
   [[nodiscard]] bool others_have_space() const { return others_have_space_; }

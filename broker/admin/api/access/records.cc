@@ -24,10 +24,10 @@ std::size_t bound_of_records(std::string_view kind) {
 // The check is no part of the write, so two requests at the same moment may both pass it.
 Outcome<void> require_unused_name(const Call& call, std::string_view kind,
                                   const std::string& name) {
-  if (!call.visits().catch_up(call.host().now() + kAnswerTime)) {
+  if (const auto current = call.visits().catch_up(call.host().now() + kAnswerTime); !current) {
     return problem(kUnavailable,
-                   "Nothing is changed. This node cannot confirm that the name is new: it is "
-                   "behind, or reaches no majority. Try again, or at another node.");
+                   "Nothing is changed. This node cannot confirm that the name is new. " +
+                       current.error().detail + " Try again, or at another node.");
   }
   const std::shared_ptr<const AccessState> access = call.host().access();
   const std::string key = StoredAccess::key_of(kind, name);

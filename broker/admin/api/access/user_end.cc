@@ -31,9 +31,10 @@ class UserEnd {
 
   Outcome<void> run() {
     // A session may have been opened just before the removal reached its node.
-    if (!call_.visits().catch_up(until_)) {
+    if (const auto current = call_.visits().catch_up(until_); !current) {
       return problem(kUnconfirmed,
-                     "The user is removed, but its sessions have not ended. Repeat the request.");
+                     "The user is removed, but its sessions have not ended. Repeat the request." +
+                         sentences_about({{call_.own_name(), current.error().detail}}));
     }
     for (Instant retry = call_.host().now() + kUserRetry;;) {
       if (const auto is_left = look(true); !is_left.value_or(false)) {

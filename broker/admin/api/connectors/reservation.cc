@@ -26,11 +26,12 @@ Outcome<StoredThing> find_retained_below(const Call& call, const std::string& pr
   return StoredThing();
 }
 
-Outcome<void> require_caught_up(const Call& call) {
-  if (call.visits().catch_up(call.host().now() + kAnswerTime)) {
+Outcome<void> require_caught_up(const Call& call, std::optional<ShardId> only = {}) {
+  const auto current = call.visits().catch_up(call.host().now() + kAnswerTime, only);
+  if (current) {
     return {};
   }
-  return problem(kUnavailable, "This node may be behind the cluster.");
+  return problem(kUnavailable, "This node may be behind the cluster. " + current.error().detail);
 }
 
 Outcome<StoredThing> find_stored_below(const Call& call, const std::string& prefix) {
@@ -106,7 +107,8 @@ Outcome<bool> reserve_and_confirm(const Call& call) {
 
 Outcome<bool> find_letter_queue(const Call& call) {
   ShardReader shards(call, true);
-  const auto current = require_caught_up(call);
+  const ShardId home = call.visits().shard_of(mqtt::kDeadLetterSession);
+  const auto current = require_caught_up(call, home);
   const auto queue = current ? stored_connector(call, shards, std::string(mqtt::kDeadLetterSession))
                              : fail(current.error());
   if (!queue) {
@@ -114,7 +116,7 @@ Outcome<bool> find_letter_queue(const Call& call) {
   }
   bool is_found = *queue && (*queue)->subscriptions > 0;
   // The fronts need the route of a subscription that has come meanwhile.
-  return after(is_found ? require_caught_up(call) : Outcome<void>(), is_found);
+  return after(is_found ? require_caught_up(call, home) : Outcome<void>(), is_found);
 }
 
 }  // namespace

@@ -158,6 +158,9 @@ std::vector<Route> client_routes() {
                                  .help = "The filter as the client has subscribed to it",
                                  .is_required = true}},
                  .handler = &kHandler<act_on_client<kUnsubscribe>>});
+  for (Route& route : all) {
+    route.shard_by = kClientParameter.name;
+  }
   return all;
 }
 

@@ -50,11 +50,15 @@ tl::unexpected<Problem> no_such_client(const std::vector<Missing>& missing) {
 }
 
 Outcome<Addressee> addressee_of(const Call& call, const std::string& client_id) {
-  if (!call.has_caught_up() && !call.visits().catch_up(call.host().now() + kAnswerTime)) {
-    return problem(kUnavailable, "Nothing is changed. This node may be behind the cluster.");
+  const ShardId home = call.visits().shard_of(client_id);
+  const auto current = call.has_caught_up()
+                           ? Outcome<void>()
+                           : call.visits().catch_up(call.host().now() + kAnswerTime, home);
+  if (!current) {
+    return problem(kUnavailable, "Nothing is changed. This node may be behind the cluster. " +
+                                     current.error().detail);
   }
-  return ShardReader(call, true)
-      .ask(call.visits().shard_of(client_id).value(), AddresseeQuestion{client_id});
+  return ShardReader(call, true).ask(home.value(), AddresseeQuestion{client_id});
 }
 
 Outcome<void> require_no_connector(const Call& call, const std::string& client_id) {

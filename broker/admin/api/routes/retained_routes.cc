@@ -285,7 +285,8 @@ std::vector<Route> retained_routes() {
                        .help = "The most bytes to show of the payload",
                        .max = std::uint64_t{4} << 20U,
                        .fallback = std::uint64_t{64} << 10U}},
-       .handler = &kHandler<show_retained>},
+       .handler = &kHandler<show_retained>,
+       .shard_by = "topic"},
       {.method = "DELETE",
        .path = "retained",
        .role = Role::kSteer,
@@ -295,7 +296,8 @@ std::vector<Route> retained_routes() {
                       {"everything", kFlag, "Agree to a filter such as #"},
                       kCursorParameter},
        .handler = &kHandler<delete_retained>,
-       .is_continued = true},
+       .is_continued = true,
+       .shard_by = "filter"},
   };
 }
 

@@ -147,6 +147,28 @@ function seat_table(cluster, nodes, removals) {
   ], rows);
 }
 
+/** @type {(outage: Api.Outage, blocking: Api.Blocking) => Child} */
+const outage_card = ({lost = [], excluded = []}, {shards, subscriptions, filters, missing}) =>
+  card('Lost shards',
+    note(`Clients and publishes that need these shards are refused: ${lost.join(', ')}.`),
+    excluded.length > 0 && el('p', {}, badge('bad',
+      `Excluded: ${excluded.join(', ')}. Their sessions and groups miss what is published now.`)),
+    shards.length > 0 && [
+      note(`Publishes are blocked by ${counted(subscriptions, 'subscription')}.`),
+      filters.length > 0 && short_table('Filters that block', [
+        {title: 'Filter', class: 'text', cell: (one) => code(one.filter)},
+        {title: 'Subscriptions', class: 'number', cell: (one) => count(one.subscriptions)},
+      ], filters),
+      missing_notes(missing),
+      keyed(shards.join(), dialog_button('Exclude', 'all', {
+        text: 'Publishes are then acknowledged without the sessions and groups of these shards, ' +
+          'which never get them. That ends when a shard serves again.',
+        is_destructive: true,
+        word: 'exclude',
+        fields: () => field('Shards', 'chosen', shards.join(), {required: true}),
+        submit: ({chosen}) => api('POST', 'cluster/exclude', {shards: chosen, accept_loss: true}),
+      }))]);
+
 /** @type {Tab} */
 const kNodesTab = {
   tab: 'Nodes',
@@ -155,6 +177,8 @@ const kNodesTab = {
     /** @type {Map<string, Removal>} */
     const removals = new Map();
     const [news, body] = [el('div', {class: 'stack', role: 'status'}), el('div', {class: 'stack'})];
+    /** @type {Api.Blocking | null} */
+    let blocking = null;
     poll(signal, kSystemPauseMs, async () => {
       const {items, missing} = await api('GET', 'nodes');
       /** @type {Api.Cluster} */
@@ -167,7 +191,11 @@ const kNodesTab = {
         waits_for && banner({tone: 'warn', title: 'The cluster waits', text: waits_for.detail}),
         outage && banner({tone: 'bad', title: `No leader in ${counted(outage.shards, 'shard')}`,
           text: outage.needed ? `Start ${outage.needed} of ${outage.absent.join(', ')}.` : ''}));
-      patch(body,
+      // The search reads many sessions, so it is repeated only when the shards change.
+      const open = outage?.lost?.filter((one) => !outage.excluded?.includes(one));
+      if (!outage?.lost?.length) blocking = null;
+      else if (blocking?.shards.join() !== open?.join()) blocking = await api('GET', 'cluster/blocking');
+      patch(body, outage && blocking && outage_card(outage, blocking),
         el('section', {class: 'card'}, seat_table(cluster, items, removals), missing_notes(missing)),
         el('div', {class: 'cards'},
           nodes.length > 0 && [rebalance_card(cluster), copies_card(cluster)], level_card(cluster)));

@@ -10,7 +10,14 @@ declare namespace Api {
     nodes: Seat[]; edge_nodes: Seat[]; level: number; available_level: number | null;
     rebalancing: boolean; is_spread: boolean; replicas_to_move: number; copies: number;
     waits_for: { detail: string } | null;
-    outage: { shards: number; absent: string[]; needed: number } | null;
+    outage: Outage | null;
+  }
+  interface Outage {
+    shards: number; absent: string[]; needed: number; lost?: number[]; excluded?: number[];
+  }
+  interface Blocking {
+    shards: number[]; subscriptions: number; filters: { filter: string; subscriptions: number }[];
+    missing: { node: string; reason: string }[];
   }
   interface Listener {
     node: string; name: string; protocol: string; transport: string; addresses: string[];

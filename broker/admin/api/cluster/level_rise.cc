@@ -1,4 +1,4 @@
-#include "broker/admin/api/level_rise.h"
+#include "broker/admin/api/cluster/level_rise.h"
 
 #include <optional>
 #include <string>
