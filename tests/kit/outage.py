@@ -22,19 +22,22 @@ class Outage:
     Each of these clients subscribes to the topic that equals its id.
     """
 
-    def __init__(self, nodes, clients):
-        """The votes have to be at rest. There will be at least `clients` ids of each kind."""
+    def __init__(self, nodes, clients, more_spared=0, among=None):
+        """The votes have to be at rest. There will be at least `clients` ids of each kind.
+
+        The victims are two of `among`, or of all nodes.
+        """
         voters = {one["shard"]: set(one["voters"]) for one in listed(nodes[0], "shards")}
         losses = {pair: {shard for shard, its in voters.items() if {node.address for node in pair} <= its}
-                  for pair in itertools.combinations(nodes, 2)}
+                  for pair in itertools.combinations(among or nodes, 2)}
         self.victims = max((pair for pair in losses if len(losses[pair]) < len(voters)),
                            key=lambda pair: len(losses[pair]))
         self.shards = losses[self.victims]
         self.survivors = [node for node in nodes if node not in self.victims]
         self.lost, self.spared = [], []
         names = (f"outage-{number}" for number in itertools.count())
-        while min(len(self.lost), len(self.spared)) < clients:
-            for name in itertools.islice(names, clients):
+        while min(len(self.lost), len(self.spared) - more_spared) < clients:
+            for name in itertools.islice(names, clients + more_spared):
                 with RawClient(self.survivors[0].ports.mqtt) as client:
                     client.connect(name, **KEPT)
                     client.subscribe(name, qos=2)

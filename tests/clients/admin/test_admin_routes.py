@@ -363,12 +363,13 @@ class ThreeNodes(Tour, AdminOfCluster):
         self.lose_third()
         self.tour()
         self.admin.call("POST", "/cluster/rebalance", rate=0)
+        self.assertEqual(self.admin.get("/cluster/blocking")["shards"], [])
         self.assertFalse(self.admin.call("POST", "/cluster/raise-level")["raised"])
         self.admin.call("POST", "/cluster/remove", name=self.away[0], to_one=True)
-        # test_admin_spread.py uses the last route, after which this removal would be refused.
+        # test_admin_spread.py uses /cluster/copies, after which this removal would be refused.
         # tests/connectors uses those of connectors and dead letters, and tests/identity those of flapping.
         unused = {one for one in self.admin.routes() - self.admin.used if not one[1].startswith(("/connectors", "/dead", "/flapping"))}
-        self.assertEqual(unused, {("POST", "/cluster/copies")})
+        self.assertEqual(unused, {("POST", "/cluster/copies"), ("POST", "/cluster/exclude")})  # See test_lost_shards.py.
 
     def test_nodes_that_were_away_or_join_get_users_and_bans(self):
         self.begin(count=4)

@@ -24,8 +24,9 @@ NARROWING = {"nodes": {"node"}, "alarms": {"node"}, "listeners": {"node"}, "log 
              "log set": {"room"}, "cluster status": {"check", "shards"}}
 # These options are no arguments of the route. test_page_access.py and test_page_system.py click them.
 NO_ARGUMENTS = {"users set": {"token"}, "users import": {"secrets"}, "cluster rebalance": {"stop"}}
-# A new cluster has no button for this command. test_page_system.py clicks it.
+# A new cluster has no button for these commands. test_page_system.py clicks them.
 AFTER_AN_UPGRADE = {"cluster raise-level"}
+IN_AN_OUTAGE = {"cluster exclude"}
 # Every other command has the summary of its route as its description.
 ROUTES = {"top": "GET /nodes", "alarms": "GET /nodes", "cluster status": "GET /cluster",
           "subscriptions match": "GET /subscriptions",
@@ -134,7 +135,7 @@ class PageCommandsTest(WithPage, SteeredCluster):
         self.begin("[flapping]\nconnects_max = 2\nwindow_seconds = 3600\nban_seconds = 3600\n")
         first, second, _ = self.nodes
         commands, clicks = dict(commands_below()), clicks_of_commands(address_of(first), json.dumps(self.options()))
-        self.assertEqual(set(commands), set(clicks) | AFTER_AN_UPGRADE)
+        self.assertEqual(set(commands), set(clicks) | AFTER_AN_UPGRADE | IN_AN_OUTAGE)
         routes = {operation["summary"]: f"{method.upper()} {path}"
                   for path, methods in self.admin.document["paths"].items() for method, operation in methods.items()}
         self.connected(second, "meter", "$share/g/a", **KEPT)

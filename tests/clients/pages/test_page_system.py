@@ -1,14 +1,30 @@
 """The page compares and changes the nodes of a cluster."""
 
+import time
 import unittest
 
 from kit.administration import AdminOfCluster
 from kit.members import address_of, events, ids_seen_by, lose_disk
+from kit.outage import Outage
 from kit.released import SECOND_RELEASE, release_in
 from page import WithPage
 
 
 class PageSystemTest(WithPage, AdminOfCluster):
+    def test_lost_shards_show_their_filters_and_are_excluded(self):
+        nodes = self.make_steered(5)
+        self.start(*nodes)
+        self.wait_until_even(*nodes)
+        vouched_at, outage = time.monotonic() + 4, Outage(nodes, clients=1)
+        self.absent(nodes[0], outage.lost[0], "<b>bold</b>/#")
+        self.wait(lambda: time.monotonic() > vouched_at, "the witnesses to know the nodes")
+        outage.begin()
+        self.wait(lambda: (outage.survivors[0].view()["outage"] or {}).get("lost") == sorted(outage.shards), "lost shards")
+        self.open_page(outage.survivors[0].ports.http, self.tokens["all"], "nodes")
+        self.page.expect("<b>bold</b>/#")
+        self.page.do("Exclude", {"This cannot be undone. Type exclude to confirm": "exclude"}, "Exclude")
+        self.page.expect("miss what is published now")
+
     def test_a_cluster_is_rebalanced_spread_and_made_smaller(self):
         page, nodes = self.page, self.start_steered(4)
         first, second = nodes[:2]
