@@ -131,7 +131,7 @@ SUB_ROOMS = {
     "base": "containers encoding threads telemetry",
     "broker/access": "passwords rules authentication",
     "broker/admin": "metrics page agent api",
-    "broker/admin/api": "routes access connectors cluster",
+    "broker/admin/api": "cluster routes access connectors",
     "broker/cli": "common serve config ctl users backup import pub_sub bench manual",
     "broker/cli/pub_sub": "output",
     "broker/config": "options sources checks print files",
