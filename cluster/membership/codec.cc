@@ -265,6 +265,7 @@ Bytes encode(const Record& record) {
   }
   message.set_has_data(record.has_data);
   message.set_promised_level(record.promised_level);
+  message.set_route_epochs(std::string(as_text(record.route_epochs)));
   return serialize(message);
 }
 
@@ -332,6 +333,7 @@ std::optional<Record> decode_record(ByteView bytes, const Shape& shape) {
   record.node = NodeId(message.node());
   record.has_data = message.has_data();
   record.promised_level = message.promised_level();
+  std::ranges::copy(as_bytes(message.route_epochs()), std::back_inserter(record.route_epochs));
   return record;
 }
 

@@ -190,13 +190,14 @@ std::optional<Change> Membership::take_change() {
                                                : one.condition != Condition::kMissing;
   };
   if (record_.state && record_.state->version == newest_->version &&
-      record_.promised_level == promised_level_ && !is_orphaned() &&
-      std::ranges::all_of(facts_.replicas, is_in_order)) {
+      record_.promised_level == promised_level_ && record_.route_epochs == route_epochs_ &&
+      !is_orphaned() && std::ranges::all_of(facts_.replicas, is_in_order)) {
     return std::nullopt;
   }
   Change change{.record = newest_ ? Record{record_.pledge, record_.node, newest_}
                                   : apply_for_membership()};
   change.record.promised_level = promised_level_;
+  change.record.route_epochs = route_epochs_;
   change.record.is_orphaned = record_.is_orphaned || is_orphaned();
   add_replicas(change);
   drop_replicas(change);
@@ -420,10 +421,13 @@ Decision Membership::decide(bool proposes) const {
   }
   Decision decision =
       plan(*newest_, all, self_.shape, {.proposes = proposes, .may_move = now_ >= moves_resume_});
-  // If most nodes are strangers to this one, the wrong disk is most likely its own.
+  // If most nodes are strangers to this one, the wrong disk is most likely its own. But a further
+  // node that meets a younger cluster has the data that the seeds have lost.
+  const bool is_seed = std::ranges::count(self_.shape.seeds, self_.address) > 0;
   const auto strangers = std::ranges::count_if(newest_->nodes, [&](const Node& node) {
     const Report& report = peer_at(all, node.address).report;
-    return !report.is_applicant() && !is_member(*newest_, node, report);
+    return !report.is_applicant() && !is_member(*newest_, node, report) &&
+           (is_seed || report.founded_at <= newest_->founded_at);
   });
   if (decision.wait && decision.wait->obstacle == Obstacle::kOtherCluster &&
       2 * strangers > std::ssize(newest_->nodes)) {

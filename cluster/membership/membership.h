@@ -100,6 +100,7 @@ class Membership {
   // Asks the meta leader for a spread cluster with so many copies, and begins the rise that this
   // may need.
   void ask_for_copies(std::size_t copies, Instant now);
+  void store_route_epochs(Bytes epochs) { route_epochs_ = std::move(epochs); }
   // Call it before `take_change`.
   void see(LocalFacts facts, Instant now);
   void written();
@@ -159,6 +160,7 @@ class Membership {
   Links links_;
   LocalFacts facts_;
   raft::ReplicaId spare_;
+  Bytes route_epochs_ = record_.route_epochs;
   Instant now_;  // This is the time of the last `see`.
   // The list has each node at most once, with the end of its request. Reports carry the first.
   std::vector<std::pair<Removal, Instant>> removals_;

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "base/bytes.h"
 #include "cluster/membership/state.h"
 
 namespace godwit::membership {
@@ -23,6 +24,7 @@ struct Record {
   std::uint32_t promised_level = 0;  // No version below this level opens the store.
   // The storage nodes of this edge node have founded another cluster. This field is not stored.
   bool is_orphaned = false;
+  Bytes route_epochs{};  // The owner keeps here what it has said as a witness.
 
   // Returns whether the cluster has removed this node, or has given its address to another disk.
   [[nodiscard]] bool is_replaced() const {

@@ -296,6 +296,16 @@ void note_progress(shard_server::ShardServer& shard_server, Instant now,
   }
 }
 
+// Behind a partition a shard can be lost although gossip says that its voters run.
+void note_lost_shards(admin::LostShards found, std::optional<admin::ClusterOutage>& outage) {
+  if (!found.lost.empty()) {
+    admin::ClusterOutage& its = outage ? *outage : outage.emplace();
+    its.shards = std::max<std::uint64_t>(its.shards, found.lost.size());
+    its.lost = std::move(found.lost);
+    its.excluded = std::move(found.excluded);
+  }
+}
+
 }  // namespace
 
 admin::ClusterFacts describe_cluster(const ClusterKnowledge& facts, Instant now) {
@@ -338,8 +348,10 @@ std::optional<membership::Report> ClusterView::exchange(shard_server::ShardServe
     return std::nullopt;
   }
   next_ = now + kInterval;
-  is_full_ = shard_server.gossip().is_full(now);
-  others_have_space_ = shard_server.gossip().others_have_space(now);
+  is_full_ = shard_server.gossip().is_all_full(now);
+  // A full node refuses the publishes of all shards, and the others only those of full shards.
+  others_have_space_ = shard_server.gossip().others_have_space(now) ||
+                       (!is_full_ && shard_server.gossip().is_full(now));
 
   const membership::Membership& own = members.membership();
   auto snapshot = std::make_shared<Snapshot>(
@@ -348,6 +360,7 @@ std::optional<membership::Report> ClusterView::exchange(shard_server::ShardServe
                                snapshot->peers,        shard_server.gossip(),
                                members.wait(),         votes_of_shards(shard_server)};
   snapshot->page = describe_cluster(facts, now);
+  note_lost_shards(lost_shards_of(shard_server), snapshot->page.outage);
   snapshot->serving = serving_nodes(facts);
   snapshot->sharing = sharing_nodes(snapshot->serving);
   note_progress(shard_server, now, *snapshot);
