@@ -30,6 +30,9 @@ class StrongId {
 // every key and every call because it cannot be added later (P-17).
 struct TenantIdTag;
 using TenantId = StrongId<TenantIdTag, std::uint32_t>;
+// The broker stores its own records, such as bans, as retained messages of this tenant. They are
+// thus replicated and backed up like any message, and no client can reach them.
+inline constexpr TenantId kOwnTenant{UINT32_MAX};
 
 // ThreadIndex numbers the I/O threads of this process, from 0.
 struct ThreadIndexTag;

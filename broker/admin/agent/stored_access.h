@@ -1,5 +1,5 @@
 // Users, rules, bans and connectors that an operator has set are records of the broker's own tenant
-// (front::kOwnTenant). StoredAccess is one node's copy of them.
+// (kOwnTenant). StoredAccess is one node's copy of them.
 //
 // A record's key is its kind and its name in hexadecimal digits, which is a valid topic and sorts
 // as the name does. Its value is an AccessRecord as JSON. The class is a pure value that is copied

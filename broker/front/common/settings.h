@@ -87,10 +87,6 @@ struct ShardSettings {
   }
 };
 
-// The broker stores its own records, such as bans, as retained messages of this tenant. They are
-// thus replicated and backed up like any message, and no client can reach them.
-inline constexpr TenantId kOwnTenant{UINT32_MAX};
-
 // The home of a record's key reports each new value to this port, on its own thread.
 class OwnRecords {
  public:

@@ -293,7 +293,7 @@ std::size_t NodeShards::retained_bytes() {
         local.replica->shard().for_each_retained([&](records::ShardTime, ByteView record) {
           BigEndianReader reader(record);
           if (const auto message = records::take_record(reader);
-              !message || message->tenant != front::kOwnTenant) {
+              !message || message->tenant != kOwnTenant) {
             bytes += sizeof(mqtt::Message) + records::whole_size(record);
           }
         });

@@ -7,6 +7,7 @@
 #include <chrono>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -55,6 +56,12 @@ class ParkedTable {
     }
   }
   [[nodiscard]] std::uint64_t raises() const { return raises_; }
+  // No shard waits for what an excluded one has parked.
+  void waive(ShardId from, bool is_waived) {
+    raises_ +=
+        is_waived ? static_cast<std::size_t>(waived_.insert(from).second) : waived_.erase(from);
+  }
+  [[nodiscard]] bool is_waived(ShardId from) const { return waived_.contains(from); }
   // Returns null if nothing was ever parked for the shard.
   [[nodiscard]] const Sources* find(ShardId to) const {
     const auto found = rows_.find(to);
@@ -76,6 +83,7 @@ class ParkedTable {
 
  private:
   std::map<ShardId, Sources> rows_;  // By destination.
+  std::set<ShardId> waived_;
   std::uint64_t raises_ = 0;
 };
 

@@ -97,9 +97,9 @@ struct ServerIdentity {
   // Shard time starts from this pair: Unix time and the node's clock at the start (P-14).
   records::ShardTime wall_at_start;
   Instant started;
-  std::uint32_t level = 1;    // The feature level that the store is marked with; it only rises.
-  bool is_edge = false;       // The node has no disk, and only outlines of the shards.
-  bool is_spread = false;     // Each shard has three copies; see membership::State::is_spread.
+  std::uint32_t level = 1;  // The feature level that the store is marked with; it only rises.
+  bool is_edge = false;     // The node has no disk, and only outlines of the shards.
+  bool is_spread = false;  // Each shard has three or five copies; see membership::State::is_spread.
   bool is_in_memory = false;  // No other version will ever read what this node holds.
 
   [[nodiscard]] bool has(membership::Feature feature) const { return has_feature(level, feature); }

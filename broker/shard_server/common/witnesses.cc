@@ -6,6 +6,12 @@
 
 namespace godwit::shard_server {
 
+namespace {
+
+constexpr std::uint64_t kLendsBit = std::uint64_t{1} << 63U;  // In the first stored number.
+
+}  // namespace
+
 // --- the witness ---------------------------------------------------------------------------------
 
 records::WitnessReply Witness::answer(NodeId node, const records::WitnessQuery& query,
@@ -49,7 +55,10 @@ std::vector<std::pair<NodeId, records::Revocation>> Witness::take_done(Instant n
 }
 
 void Witness::load(ByteView bytes) {
-  BigEndianReader reader(bytes.subspan(std::min<std::size_t>(bytes.size(), 8)));
+  BigEndianReader reader(bytes);
+  if ((reader.number(8) & kLendsBit) != 0) {
+    lends_since_ = last_epoch_;
+  }
   while (reader.left() >= 8 * (shard_count_ + 1) && !planted(Mutant::kWitnessForgets)) {
     Asker& asker =
         askers_[NodeId(reader.number(8))] = {{}, std::vector(shard_count_, started_), started_};
@@ -67,7 +76,7 @@ std::optional<Bytes> Witness::take_unstored() {
     return std::nullopt;
   }
   Bytes bytes;
-  put_big_endian(bytes, last_epoch_, 8);
+  put_big_endian(bytes, last_epoch_ | (lends() ? kLendsBit : 0), 8);
   for (const auto& [node, asker] : askers_) {
     if (!is_edge(node) && bytes.size() < kBytesMax) {
       put_big_endian(bytes, node.value(), 8);
@@ -78,9 +87,18 @@ std::optional<Bytes> Witness::take_unstored() {
 }
 
 void Witness::synced(ByteView bytes) {
-  if (const std::uint64_t epoch = BigEndianReader(bytes).number(8); epoch <= last_epoch_) {
+  if (const std::uint64_t epoch = BigEndianReader(bytes).number(8) & ~kLendsBit;
+      epoch <= last_epoch_) {
     synced_ = std::max(synced_, epoch);
   }
+}
+
+bool Witness::note_lending(bool lends) {
+  if (lends != lends_since_.has_value()) {
+    ++last_epoch_;
+    lends_since_ = lends ? std::optional(last_epoch_) : std::nullopt;
+  }
+  return lends && synced_ >= lends_since_;
 }
 
 void Witness::meet(NodeId leader) {

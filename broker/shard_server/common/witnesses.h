@@ -44,6 +44,9 @@ class Witness {
   // Returns the epochs if they have changed. From the first call on, revocations wait for `synced`.
   [[nodiscard]] std::optional<Bytes> take_unstored();
   void synced(ByteView bytes);
+  // The stored bytes also say whether the node lends (P-32). Returns true once they say yes.
+  bool note_lending(bool lends);
+  [[nodiscard]] bool lends() const { return lends_since_.has_value(); }
 
   [[nodiscard]] records::WitnessReply answer(NodeId node, const records::WitnessQuery& query,
                                              Instant now);
@@ -71,6 +74,7 @@ class Witness {
   std::uint64_t encoded_;  // These two are values of `last_epoch_`.
   std::uint64_t synced_;
   bool stores_ = false;
+  std::optional<std::uint64_t> lends_since_;  // A value of `last_epoch_`.
   std::map<NodeId, Asker> askers_;
   std::map<std::tuple<NodeId, ShardId, NodeId>, Revoking> revoking_;  // By leader, shard and node.
 };

@@ -213,8 +213,9 @@ void Leadership::await_parked() {
   proposals_.release_batches();
   const records::ParkedTable::Sources* sources = needs_.parked.find(shard().id());
   const auto has_arrived = [&](const auto& one) {
-    return shard().lanes().last(records::lane_of(one.first)).value_or(records::LaneSequence()) >=
-           one.second.last;
+    return needs_.parked.is_waived(one.first) ||
+           shard().lanes().last(records::lane_of(one.first)).value_or(records::LaneSequence()) >=
+               one.second.last;
   };
   if (sources == nullptr || std::ranges::all_of(*sources, has_arrived) ||
       planted(Mutant::kOvertakesParked)) {

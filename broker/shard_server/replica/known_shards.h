@@ -53,11 +53,12 @@ class KnownShard {
   [[nodiscard]] raft::LogIndex applied() const {
     return follows_outline() ? outline_.index() : replica_->applied();
   }
-  // Returns an entry after which none up to `applied` has changed a route.
+  // Returns an entry after which none up to `applied` has changed a route, user, rule or ban.
   [[nodiscard]] raft::LogIndex routes_changed_at() const {
     return follows_outline()
                ? outline_.routes_changed_at()
-               : std::min(applied(), std::max(followed_at_, replica_->routes_changed_at()));
+               : std::min(applied(), std::max({followed_at_, replica_->routes_changed_at(),
+                                               replica_->own_records_changed_at()}));
   }
   [[nodiscard]] FrontRoutes& front_routes() {
     return follows_outline() ? outline_.front_routes() : replica_->front_routes();

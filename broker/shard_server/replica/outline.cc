@@ -59,6 +59,9 @@ bool Outline::take(const records::OutlinePiece& piece, Instant now, Answers& ans
   records::for_each_change(piece.changes, [&](const records::OutlineChange& change) {
     if (change.kind == records::OutlineChange::Kind::kRetain) {
       retain(change.text, piece.time - std::min(piece.time, change.time), now, answers);
+      BigEndianReader reader(as_bytes(change.text));
+      routes_ = records::take_record(reader).value().tenant == kOwnTenant ? raft::LogIndex(piece.to)
+                                                                          : routes_;
     } else {
       change_route(change, answers);
     }

@@ -72,7 +72,7 @@ class Outline {
   Instant loads_since_ = Instant::min();
   std::uint32_t generation_ = 0;
   raft::LogIndex index_;
-  raft::LogIndex routes_;  // No later entry up to `index_` has changed a route.
+  raft::LogIndex routes_;  // See KnownShard::routes_changed_at.
   Instant last_piece_at_ = Instant::min();
   raft::LogIndex reached_;  // Leases may rely on this entry, even during a load.
   records::Epoch last_epoch_;

@@ -84,6 +84,13 @@ Result<void, shard::ApplyError> ShardReplica::apply(const raft::Entry& entry,
   save_at_ = has_much_unwritten(shard(), limits_)
                  ? now
                  : std::min(now + quiet, *changed_ + limits_.busy_save_factor * quiet);
+  for (const shard::Event& event : effects_.events) {
+    if (const auto* stored = std::get_if<shard::RetainedStored>(&event)) {
+      BigEndianReader reader(as_bytes(stored->record));
+      own_records_ =
+          records::take_record(reader).value().tenant == kOwnTenant ? entry.index : own_records_;
+    }
+  }
   if (std::ranges::any_of(effects_.events, [](const shard::Event& event) {
         return std::holds_alternative<shard::RouteChanged>(event);
       })) {

@@ -70,6 +70,7 @@ class ShardReplica {
 
   // Returns the last entry that may have changed routes.
   [[nodiscard]] raft::LogIndex routes_changed_at() const { return routes_; }
+  [[nodiscard]] raft::LogIndex own_records_changed_at() const { return own_records_; }
   [[nodiscard]] FrontRoutes& front_routes() { return front_routes_; }
   // Returns the entry up to which all fronts of this process know every route of this shard.
   [[nodiscard]] raft::LogIndex known_routes() const { return front_routes_.known(applied()); }
@@ -110,6 +111,7 @@ class ShardReplica {
   bool follows_ = false;
   FrontRoutes front_routes_;
   raft::LogIndex routes_;
+  raft::LogIndex own_records_;  // See kOwnTenant.
   std::shared_ptr<const session::Traces> traces_;
   shard::Effects effects_;
 };

@@ -102,7 +102,7 @@ Outcome<Done> store_record(const Call& call, std::string_view kind, const std::s
   // The first release would store the record, and ignore it.
   Outcome<void> stored = text ? call.raise_level() : Outcome<void>();
   // A removal is published in any case, because an unconfirmed change may still be on its way.
-  stored = stored ? publish_all(call, front::kOwnTenant, {record}) : stored;
+  stored = stored ? publish_all(call, kOwnTenant, {record}) : stored;
   if (!stored) {
     return fail(stored.error());
   }

@@ -109,7 +109,7 @@ Outcome<void> store_user_batch(const Call& call, const AccessState& before,
                        .retain = true});
   }
   users.resize(records.size());
-  return publish_all(call, front::kOwnTenant, records);
+  return publish_all(call, kOwnTenant, records);
 }
 
 Outcome<ImportedUsers> import_users(const Call& call) {

@@ -30,7 +30,7 @@ Outcome<void> store_connector_record(const Call& call, std::string_view kind,
     return allowed;
   }
   const std::string name = call.text("name");
-  return publish_all(call, front::kOwnTenant,
+  return publish_all(call, kOwnTenant,
                      {{.topic = StoredAccess::key_of(kind, name),
                        .payload = text ? StoredAccess::value_of({name, *text}) : "",
                        .retain = true}});

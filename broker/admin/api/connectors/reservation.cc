@@ -88,7 +88,7 @@ Outcome<Gathered<RecordReply>> reserve_for_dead_letters(const Call& call) {
     // Version 0.3.0 guards the topics without a record, and cannot search.
     const bool is_guarded = *has_queue || access->policy->has_dead_letters();
     const auto unused = is_guarded ? Outcome<void>() : require_unused_prefix(call, prefix);
-    if (auto stored = unused ? publish_all(call, front::kOwnTenant, {record}) : unused; !stored) {
+    if (auto stored = unused ? publish_all(call, kOwnTenant, {record}) : unused; !stored) {
       return fail(stored.error());
     }
   }

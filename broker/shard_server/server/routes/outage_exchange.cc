@@ -25,7 +25,7 @@ void OutageExchange::look(Instant now) {
   if (now < next_look_) {
     return;
   }
-  const bool is_first = std::exchange(next_look_, now + kOutageInterval) == Instant::min();
+  next_look_ = now + kOutageInterval;
   std::erase_if(holds_, [&](const auto& one) {
     if (now >= one.second) {
       needs_.shards.known().at(one.first).front_routes().release();
@@ -36,19 +36,13 @@ void OutageExchange::look(Instant now) {
   if (!self.has(membership::Feature::kLostShards)) {
     return;
   }
-  const bool may_have_lent =
-      is_first && was_member_ && !self.is_edge &&
-      std::cmp_greater_equal(
-          std::ranges::count_if(needs_.sessions.partners(), std::not_fn(is_edge)), kVouchesMin);
   records::OutageQuery query;
   for (const KnownShard& known : std::as_const(needs_.shards).known()) {
     const ShardId shard = known.id();
-    if (may_have_lent) {
-      hold_subacks(shard, {}, self.started + with_margin(kLoanMax));  // For the previous process.
-    }
     if (needs_.held.is_fresh(shard, now) || needs_.held.abstains()) {
       outages_.erase(shard);
       needs_.held.change(shard, &records::LeaseState::is_excluded, false);
+      needs_.sessions.parked().waive(shard, false);
       continue;
     }
     query.silent.push_back(shard);
@@ -97,6 +91,12 @@ bool OutageExchange::has_routes(ShardId shard) const {
   return known.follows_outline() ? known.outline().is_whole() : !needs_.shards.at(shard).kept;
 }
 
+void OutageExchange::honour_former_loans() {
+  for (const KnownShard& known : needs_.shards.known()) {
+    hold_subacks(known.id(), {}, needs_.shards.identity().started + with_margin(kLoanMax));
+  }
+}
+
 void OutageExchange::hold_subacks(ShardId shard, raft::LogIndex after, Instant until) {
   if (!planted(Mutant::kLendsAndConfirms)) {
     needs_.shards.known().at(shard).front_routes().hold_at(after);
@@ -119,7 +119,9 @@ void OutageExchange::answer(NodeId node, const records::OutageQuery& query, Inst
                                  .is_excluded = is_excluded(shard),
                                  .routes = known.routes_changed_at().value(),
                                  .applied = known.follows_outline() ? 0 : known.applied().value()};
-    if (report.is_down && std::ranges::binary_search(query.lacking, shard)) {
+    const bool is_asked = report.is_down && std::ranges::binary_search(query.lacking, shard);
+    asked_for_loan_ = is_asked ? now : asked_for_loan_;
+    if (is_asked && may_lend_) {
       const Duration left =
           std::min(needs_.held.state(shard).knows_routes_until - now, with_margin(kLoanMax));
       report.loan = std::chrono::floor<std::chrono::milliseconds>(left - left / 10);
@@ -176,6 +178,7 @@ bool OutageExchange::is_agreed(ShardId shard, std::uint64_t query_min) const {
 bool OutageExchange::exclude(ShardId shard) {
   if (is_lost(shard)) {
     needs_.held.change(shard, &records::LeaseState::is_excluded, true);
+    needs_.sessions.parked().waive(shard, true);
   }
   return is_excluded(shard);
 }

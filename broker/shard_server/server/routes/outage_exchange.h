@@ -29,6 +29,13 @@ class OutageExchange {
   // Call it in each turn, before peer batches are written.
   void look(Instant now);
 
+  // A loan binds the next process of this node too, so the disk has to say first that it lends.
+  [[nodiscard]] bool wants_to_lend(Instant now) const {
+    return !holds_.empty() || now < asked_for_loan_ + kOwnerLease;
+  }
+  void allow_loans(bool may_lend) { may_lend_ = may_lend; }
+  void honour_former_loans();
+
   // Lets publishes on all nodes leave the shard out until it has a leader again. Returns false if
   // it is not lost.
   bool exclude(ShardId shard);
@@ -58,7 +65,8 @@ class OutageExchange {
   void park_messages(ShardId to);
 
   Needs needs_;
-  const bool was_member_ = needs_.shards.identity().node != NodeId();  // Before this process.
+  bool may_lend_ = false;
+  Instant asked_for_loan_ = Instant::min();
   std::map<ShardId, Outage> outages_;  // These shards give no lease.
   std::map<ShardId, Instant> holds_;   // See FrontRoutes::hold_at.
   std::deque<Instant> queries_;        // The times of the latest, up to `last_query_`.

@@ -25,6 +25,9 @@ WitnessExchange::WitnessExchange(const Needs& needs)
 Witness& WitnessExchange::witness() {
   if (!std::exchange(is_loaded_, true)) {
     witness_.load(needs_.members.membership().record().route_epochs);
+    if (witness_.lends()) {
+      needs_.outages.honour_former_loans();
+    }
   }
   return witness_;
 }
@@ -158,6 +161,7 @@ void WitnessExchange::hear(NodeId from, const records::Revocation& revocation) {
 
 void WitnessExchange::report_done(Instant now) {
   if (needs_.shards.identity().has(membership::Feature::kLostShards)) {
+    needs_.outages.allow_loans(witness().note_lending(needs_.outages.wants_to_lend(now)));
     if (auto epochs = witness().take_unstored()) {
       needs_.members.store_route_epochs(*std::move(epochs));
     }
