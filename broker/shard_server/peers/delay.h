@@ -28,7 +28,7 @@ class Delay {
     return way - std::min(before_, quickest_);
   }
 
-  // Notes that a batch has taken at most `most`. If it seems older, the sender's clock has paused.
+  // Notes that a batch has taken at most `most`. If it seems older, a clock has paused or drifted.
   void bound(std::chrono::milliseconds written, Duration most, Instant now) {
     const auto least =
         std::chrono::floor<std::chrono::milliseconds>((now - most).time_since_epoch()) - written;

@@ -64,6 +64,18 @@ void PeerSessions::Partner::confirm_up_to(std::uint64_t last) {
   }
 }
 
+void PeerSessions::Partner::time_round_trip(const PeerBatch& reply, std::size_t weight,
+                                            Instant now) {
+  if (timed == 0 || reply.has_read < timed) {
+    return;
+  }
+  timed = 0;
+  // Any other batch may have waited at its writer, and got its `has_read` later.
+  if (weight == 0 || reply.lease_request != 0) {
+    delay.bound(reply.written, now - timed_at, now);
+  }
+}
+
 PeerSessions::Partner* PeerSessions::with_room(NodeId node) {
   const auto found = partners_.find(node);
   // A draft gets its timestamp only after older pieces are sent, so a message that is added before
@@ -158,18 +170,14 @@ PeerSessions::Heard PeerSessions::hear(NodeId from, const PeerBatch& peer_batch,
     return {};
   }
   partner.read = peer_batch.number;
-  partner.untold_bytes += weight_of(peer_batch);
+  const std::size_t weight = weight_of(peer_batch);
+  partner.untold_bytes += weight;
   const bool begins = peer_batch.number == 1 && !is_first_again;
   const bool was_heard = partner.is_heard;
   if (peer_batch.to == self_ && peer_batch.hears == partner.ours) {
     partner.is_heard = true;
     partner.confirm_up_to(peer_batch.has_read);
-    // A batch with a lease request has not waited at its writer.
-    if (partner.timed != 0 && peer_batch.has_read >= partner.timed &&
-        peer_batch.lease_request != 0) {
-      partner.delay.bound(peer_batch.written, now - partner.timed_at, now);
-      partner.timed = 0;
-    }
+    partner.time_round_trip(peer_batch, weight, now);
   } else {
     partner.begin_anew();
   }

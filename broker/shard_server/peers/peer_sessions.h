@@ -130,6 +130,7 @@ class PeerSessions {
     [[nodiscard]] bool has_news() const { return !unsent.empty() || !draft.empty(); }
     void begin_anew();
     void confirm_up_to(std::uint64_t last);
+    void time_round_trip(const records::PeerBatch& reply, std::size_t weight, Instant now);
   };
 
   // Returns null if too many bytes are in flight to that node or the peer session is not open.
