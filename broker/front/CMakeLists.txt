@@ -25,6 +25,7 @@ add_room(front
           packets/subscribe_replies.cc
           retained/retained.cc retained/retained_home.cc retained/retained_quota.cc
           retained/retained_reads.cc retained/retained_to_shard.cc retained/way_waits.cc
+          retained/owed_reads.cc
           shards/message_bytes.cc shards/pending_acks.cc shards/pending_retained.cc
           shards/shard_link.cc shards/shard_publisher.cc
           state/client_events.cc state/connect_packet.cc state/connection.cc state/connector_peer.cc state/session_table.cc
@@ -35,7 +36,7 @@ add_room(front
           common/rates/fading_map.h common/rates/rate.h common/rates/rate_ledger.h
           common/rates/rate_plan.h common/rates/selector.h common/writes/unstored_values.h
           common/writes/retained_writes.h common/writes/topic_ways.h
-          connections/admission/rate_gate.h delivery/throttle.h
+          connections/admission/rate_gate.h connections/admission/assigned_ids.h delivery/throttle.h
           connections/admission/admission.h connections/admission/admission_report.h
           connections/admission/admission_window.h connections/admission/patience.h
           connections/auth_flow.h connections/client_ids.h connections/connect_flow.h

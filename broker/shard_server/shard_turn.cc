@@ -42,6 +42,7 @@ void change_table(routing::RouteTable& table, const Change& change,
 void sweep_table(routing::RouteTable& table, const records::RoutesSwept& swept) {
   if (const auto* shard = std::get_if<ShardId>(&swept.of)) {
     table.sweep(routing::Destination::of(*shard), swept.first, swept.generation);
+    table.sweep(routing::Destination::of_clean(*shard), swept.first, swept.generation);
     return;
   }
   for (const bool takes_all : {false, true}) {

@@ -114,7 +114,7 @@ class Host {
 
   // Returns all members, sorted by name. This node is always among them.
   [[nodiscard]] virtual std::vector<Member> members() const = 0;
-  // Returns whether each shard has three copies, so that a storage node may lack it.
+  // Returns whether each shard has three or five copies, so that a storage node may lack it.
   [[nodiscard]] virtual bool is_spread() const = 0;
   // Returns the names of the nodes that should have a replica, the most promising one first.
   [[nodiscard]] virtual std::vector<std::string> holders_of(ShardId shard) const = 0;
@@ -129,6 +129,8 @@ class Host {
   virtual void on_service(std::function<void()> call) = 0;
   // Describes the shards that `on_shard` would show.
   virtual void describe_shards(std::function<void(std::vector<ShardFacts>)> take) = 0;
+  // Lets publishes leave out those of `shards` that are lost, and then describes all lost ones.
+  virtual void exclude(std::vector<std::uint16_t> shards, std::function<void(LostShards)> take) = 0;
   // Sends a command to the shard's leader, unless there is none by `until`. No reply comes.
   virtual void request(ShardId shard, records::Command command, Instant until) = 0;
   virtual void trace_shards(std::shared_ptr<const session::Traces> traces) = 0;
@@ -137,8 +139,10 @@ class Host {
   // Begins to raise the feature level, if that is possible and still needed. It may sync a file.
   // Call it only during `on_shard`, and repeat it until it is done.
   [[nodiscard]] virtual LevelRise raise_level(std::uint32_t target) = 0;
-  // Asks the cluster for three copies of each shard. No reply comes.
-  virtual void ask_for_spread() = 0;
+  // Returns why the members cannot keep five copies now, or an empty text.
+  [[nodiscard]] virtual std::string hindrance_of_five_copies() const = 0;
+  // Asks the cluster for so many copies of each shard. No reply comes.
+  virtual void ask_for_copies(std::uint32_t copies) = 0;
 
   // --- only on the service thread ----------------------------------------------------------------
 

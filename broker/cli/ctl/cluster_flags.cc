@@ -20,9 +20,8 @@ constexpr const char* kStatusFooter =
     "\n\nExit codes: 0 done, 1 the node did not answer or the output could not be written, 2 the "
     "command line is wrong, 7 a node is down or not ready, 8 a shard has no leader.";
 constexpr const char* kRemoveFooter =
-    "Other nodes become voters in its place, and the node sends its clients away and ends. With "
-    "three "
-    "copies of each shard, its replicas move first, and several nodes can be removed at once. A "
+    "Other nodes become voters in its place, and the node sends its clients away and ends. In "
+    "a spread cluster, its replicas move first, and several nodes can be removed at once. A "
     "node that is down "
     "can be removed too. Its directory is refused from then on. The removal goes on if this "
     "command is interrupted."
@@ -42,9 +41,17 @@ constexpr const char* kRaiseLevelFooter =
     "or the configuration is wrong.";
 constexpr const char* kCopiesFooter =
     "Spreads the shards over the storage nodes while the cluster serves, so that it can grow to 32 "
-    "of them. It raises the feature level first, and there is no way back from either step. The "
+    "of them. It raises the feature level first, and there is no way back from either step. "
+    "Five copies outlive the loss of any two nodes, and need five. The number can be changed "
+    "again. The "
     "command ends when all replicas are in their places. The moves go on if it is interrupted, "
     "and it can be repeated."
+    "\n\nExit codes: 0 done, 1 refused or not confirmed, or no node answered, 2 the command line "
+    "or the configuration is wrong.";
+constexpr const char* kExcludeFooter =
+    "Publishes that match a persistent session or a group of a shard without a majority are "
+    "refused. After this command they are acknowledged, and those subscribers never get them. That "
+    "cannot be called off, and ends when the shard serves again."
     "\n\nExit codes: 0 done, 1 refused or not confirmed, or no node answered, 2 the command line "
     "or the configuration is wrong.";
 
@@ -57,7 +64,8 @@ class ClusterSubcommand final : public Subcommand {
         rebalance_(*app_.add_subcommand("rebalance", "Spread the clients evenly over the nodes")),
         raise_level_(
             *app_.add_subcommand("raise-level", "Complete an upgrade, and give up the way back")),
-        copies_(*app_.add_subcommand("copies", "Keep three copies of each shard, for good")) {
+        copies_(*app_.add_subcommand("copies", "Keep three or five copies of each shard")),
+        exclude_(*app_.add_subcommand("exclude", "Let publishes go on without lost shards")) {
     app_.require_subcommand(1);
     app_.footer(kClusterFooter);
 
@@ -67,6 +75,14 @@ class ClusterSubcommand final : public Subcommand {
     status_.add_flag("--json", status_command_.json, "Print the page itself instead of a table");
     status_.add_flag("--check", status_command_.check, "Say by the exit code whether all is well");
     status_.add_flag("--shards", status_command_.shards, "Also show which node has which shard");
+    status_
+        .add_option("--token-file", status_command_.remote.token_file,
+                    "A file with a token, to show the filters that lost shards block")
+        ->type_name("FILE");
+    status_
+        .add_option("--directory", status_command_.directory,
+                    "The storage.directory of a node on this machine, instead of the token")
+        ->type_name("FOLDER");
 
     remove_.footer(kRemoveFooter);
     remove_
@@ -98,12 +114,13 @@ class ClusterSubcommand final : public Subcommand {
                    raise_level_command_.remote);
 
     copies_.footer(kCopiesFooter);
-    copies_.add_option("number", copies_command_.copies, "The number of copies, which must be 3")
+    copies_.add_option("number", copies_command_.copies, "The number of copies: 3 or 5")
         ->type_name("N")
         ->required();
     copies_.add_flag("--json", copies_command_.json, "Print only the result, as JSON");
     add_node_flags(copies_, copies_command_.sources, copies_command_.directory,
                    copies_command_.remote);
+    add_exclude_flags();
   }
 
   [[nodiscard]] std::optional<Command> chosen() const override {
@@ -116,6 +133,9 @@ class ClusterSubcommand final : public Subcommand {
     if (raise_level_.parsed()) {
       return raise_level_command_;
     }
+    if (exclude_.parsed()) {
+      return exclude_command_;
+    }
     if (copies_.parsed()) {
       return copies_command_;
     }
@@ -123,17 +143,30 @@ class ClusterSubcommand final : public Subcommand {
   }
 
  private:
+  void add_exclude_flags() {
+    exclude_.footer(kExcludeFooter);
+    exclude_.add_option("shards", exclude_command_.shards, "The numbers that `status` names")
+        ->type_name("N");
+    exclude_.add_flag("--all", exclude_command_.all, "All shards that are lost now");
+    exclude_.add_flag("--accept-loss", exclude_command_.accept_loss,
+                      "Agree that their sessions and groups miss acknowledged messages");
+    add_node_flags(exclude_, exclude_command_.sources, exclude_command_.directory,
+                   exclude_command_.remote);
+  }
+
   CLI::App& app_;
   CLI::App& status_;
   CLI::App& remove_;
   CLI::App& rebalance_;
   CLI::App& raise_level_;
   CLI::App& copies_;
+  CLI::App& exclude_;
   ClusterStatusCommand status_command_;
   ClusterRemoveCommand remove_command_;
   ClusterRebalanceCommand rebalance_command_;
   ClusterRaiseLevelCommand raise_level_command_;
   ClusterCopiesCommand copies_command_;
+  ClusterExcludeCommand exclude_command_;
 };
 
 }  // namespace

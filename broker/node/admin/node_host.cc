@@ -8,6 +8,7 @@
 #include "broker/access/crypto/password_hasher.h"
 #include "broker/access/crypto/scram_hasher.h"
 #include "broker/admin/api/route.h"
+#include "cluster/membership/spread/copies.h"
 
 namespace godwit::node {
 namespace {
@@ -135,8 +136,16 @@ std::vector<std::string> NodeHost::holders_of(ShardId shard) const {
   return names;
 }
 
-void NodeHost::ask_for_spread() {
-  needs_.shards.post([](shard_server::ShardServer& server) { server.members().ask_for_spread(); });
+std::string NodeHost::hindrance_of_five_copies() const {
+  const auto known = needs_.shards.cluster().snapshot();
+  const auto refusal = known->state ? membership::hindrance_of_five(*known->state, known->peers)
+                                    : membership::CopiesRefusal::kTooFew;
+  return refusal ? std::string(membership::describe(*refusal)) : std::string();
+}
+
+void NodeHost::ask_for_copies(std::uint32_t copies) {
+  needs_.shards.post(
+      [copies](shard_server::ShardServer& server) { server.members().ask_for_copies(copies); });
 }
 
 void NodeHost::call(NodeId to, const std::string& question, Reply reply) {
@@ -165,6 +174,20 @@ void NodeHost::describe_shards(std::function<void(std::vector<admin::ShardFacts>
       }
     }
     its(std::move(described));
+  });
+}
+
+void NodeHost::exclude(std::vector<std::uint16_t> shards,
+                       std::function<void(admin::LostShards)> take) {
+  needs_.shards.post([&view = needs_.shards.cluster(), chosen = std::move(shards),
+                      its = std::move(take)](shard_server::ShardServer& server) {
+    for (const std::uint16_t number : chosen) {
+      if (server.outages().is_lost(ShardId(number))) {
+        server.outages().exclude(ShardId(number));
+        view.hurry();
+      }
+    }
+    its(lost_shards_of(server));
   });
 }
 

@@ -57,13 +57,16 @@ class NodeHost final : public admin::Host {
   void on_shard(ShardId shard, std::function<void(const admin::ReplicaView&)> call) override;
   void on_service(std::function<void()> call) override { needs_.service.post(std::move(call)); }
   void describe_shards(std::function<void(std::vector<admin::ShardFacts>)> take) override;
+  void exclude(std::vector<std::uint16_t> shards,
+               std::function<void(admin::LostShards)> take) override;
   void request(ShardId shard, records::Command command, Instant until) override;
   void trace_shards(std::shared_ptr<const session::Traces> traces) override;
   void trace_links(std::shared_ptr<const session::Traces> traces) override;
   [[nodiscard]] admin::LevelRise raise_level(std::uint32_t target) override {
     return needs_.shards.raise_level(target);
   }
-  void ask_for_spread() override;
+  [[nodiscard]] std::string hindrance_of_five_copies() const override;
+  void ask_for_copies(std::uint32_t copies) override;
 
   [[nodiscard]] const admin::Operations& operations() const override { return needs_.operations; }
   [[nodiscard]] admin::Steering* steering() override { return needs_.steering; }

@@ -17,7 +17,7 @@ bool Outline::hear(NodeId from, const records::LeaderNews& news) {
 }
 
 void Outline::take_over(const KeptCopy& copy, bool is_exact, Instant now) {
-  reached_ = copy.until;
+  reached_ = routes_ = copy.until;
   index_ = is_exact ? copy.until : raft::LogIndex();
   generation_ = is_exact ? 0 : generation_;  // A replica tells its routes under generation 0.
   loads_since_ = now;
@@ -59,12 +59,17 @@ bool Outline::take(const records::OutlinePiece& piece, Instant now, Answers& ans
   records::for_each_change(piece.changes, [&](const records::OutlineChange& change) {
     if (change.kind == records::OutlineChange::Kind::kRetain) {
       retain(change.text, piece.time - std::min(piece.time, change.time), now, answers);
+      BigEndianReader reader(as_bytes(change.text));
+      routes_ = records::take_record(reader).value().tenant == kOwnTenant ? raft::LogIndex(piece.to)
+                                                                          : routes_;
     } else {
       change_route(change, answers);
     }
   });
   index_ = raft::LogIndex(piece.to);
   reached_ = std::max(reached_, index_);
+  routes_ = piece.is_awaited ? index_ : routes_;
+  last_piece_at_ = now;
   clock_.emplace(piece.time, now);
   know(piece.last_epoch, piece.witnesses);
   if (piece.part > 0 && is_whole()) {

@@ -38,6 +38,8 @@ class BatchExchange {
   // Adds the requests for all other leaders to the peer batches, and finishes those batches.
   void write(Instant now);
   void receive(NodeId from, records::PeerBatch peer_batch);
+  // Reads without a look at the order. Only leases may come so (`take_leases`).
+  void read(NodeId from, records::PeerBatch& peer_batch);
 
  private:
   // Attaches again and resends everything pending to `node`, because a new peer session has opened.

@@ -30,7 +30,8 @@ constexpr std::uint64_t kBehindOutlineMax = 1'000;
 Duration patience_with(membership::Obstacle obstacle) {
   switch (obstacle) {
     case membership::Obstacle::kReplacedDisk:
-      return {};  // That node ends at once.
+    case membership::Obstacle::kOlderCluster:
+      return {};  // That node ends at once, or this one stops serving.
     case membership::Obstacle::kBehind:
     case membership::Obstacle::kUnreached:
       return kOwnerLease;  // Elections follow a death, and a new node has to be dialed.
@@ -148,8 +149,8 @@ void MembershipDriver::ask_for_level() {
   wake();
 }
 
-void MembershipDriver::ask_for_spread() {
-  membership_->ask_for_spread(needs_.shards.now());
+void MembershipDriver::ask_for_copies(std::size_t copies) {
+  membership_->ask_for_copies(copies, needs_.shards.now());
   wake();
 }
 
@@ -207,6 +208,8 @@ void MembershipDriver::look(Instant now) {
 
   note(membership_->peers());
   note(decision.wait, now);
+  needs_.leases.held().abstain(wait_ && wait_->obstacle == membership::Obstacle::kOlderCluster,
+                               now);
   is_changing_ = is_reconciling || decision.next || decision.wait || !takes_part_ || is_needed_ ||
                  has_moves_ || is_incomplete(membership_->record().node);
   next_look_ = now + (is_changing_ ? kChangingInterval : kSettledInterval);
@@ -421,14 +424,6 @@ void MembershipDriver::note(const std::optional<membership::Wait>& wait, Instant
   const bool counts = wait && now >= waits_since_ + patience_with(wait->obstacle);
   lasting_wait_ = counts ? wait : std::nullopt;
   probe_.waits(lasting_wait_);
-}
-
-// Edge nodes may come and go all the time, so nothing waits until the last of them is forgotten.
-bool MembershipDriver::has_former_owner(const LocalShard& local) const {
-  const membership::State& state = *membership_->record().state;
-  return std::ranges::any_of(local.replica->shard().lanes().attachments(), [&](const auto& one) {
-    return !is_edge(one.second.node) && state.find(one.second.node) == nullptr;
-  });
 }
 
 bool MembershipDriver::is_former(NodeId node) const {

@@ -19,6 +19,7 @@
 #include "broker/shard_server/server/leader_balancer.h"
 #include "broker/shard_server/server/membership_driver.h"
 #include "broker/shard_server/server/routes/cutoff_exchange.h"
+#include "broker/shard_server/server/routes/full_shards.h"
 #include "broker/shard_server/server/storage/shard_storage.h"
 
 namespace godwit::shard_server {
@@ -86,6 +87,7 @@ class ShardServer {
   void begin_turn();
   void end_turn();
   [[nodiscard]] Workers& workers() { return workers_; }
+  [[nodiscard]] OutageExchange& outages() { return outages_; }
   [[nodiscard]] LateReceivers& late_receivers() { return proposer_.late_receivers(); }
   [[nodiscard]] Answers take_answers();
   [[nodiscard]] std::vector<replica::CommitWork> take_work();
@@ -146,10 +148,12 @@ class ShardServer {
   LeaderBalancer balancer_;
   RetainedBarriers barriers_;
   OutlineExchange outlines_;
+  OutageExchange outages_;
   WitnessExchange witnesses_;
   GroupExchange groups_;
   Drains drains_;
   CutoffExchange cutoffs_;
+  FullShards full_shards_;
   BatchExchange batches_;
   Applier applier_;
   Workers workers_;

@@ -5,6 +5,16 @@
 
 namespace godwit::membership {
 
+namespace {
+
+// A report from before the placement calls the group settled, but its new voter still follows.
+bool awaits_change(const Report& voter, std::size_t group) {
+  return voter.replicas.at(group) == Condition::kFollows ||
+         std::ranges::count(voter.unsettled, raft::GroupId(static_cast<std::uint32_t>(group))) > 0;
+}
+
+}  // namespace
+
 std::size_t failures_tolerated(const State& state, const Peers& peers) {
   std::map<NodeId, const Report*> reports;
   for (const Node& node : state.nodes) {
@@ -18,6 +28,10 @@ std::size_t failures_tolerated(const State& state, const Peers& peers) {
       const Report* report = reports.at(voter.node);
       running +=
           report != nullptr && !report->is_stopping && is_whole(report->replicas.at(group)) ? 1 : 0;
+      // Until a change is committed, the group may still have four voters.
+      if (report != nullptr && awaits_change(*report, group)) {
+        least = std::min<std::size_t>(least, 1);
+      }
     }
     least = std::min(least, running - std::min(running, voters.size() / 2 + 1));
   }

@@ -24,10 +24,10 @@ std::size_t bound_of_records(std::string_view kind) {
 // The check is no part of the write, so two requests at the same moment may both pass it.
 Outcome<void> require_unused_name(const Call& call, std::string_view kind,
                                   const std::string& name) {
-  if (!call.visits().catch_up(call.host().now() + kAnswerTime)) {
+  if (const auto current = call.visits().catch_up(call.host().now() + kAnswerTime); !current) {
     return problem(kUnavailable,
-                   "Nothing is changed. This node cannot confirm that the name is new: it is "
-                   "behind, or reaches no majority. Try again, or at another node.");
+                   "Nothing is changed. This node cannot confirm that the name is new. " +
+                       current.error().detail + " Try again, or at another node.");
   }
   const std::shared_ptr<const AccessState> access = call.host().access();
   const std::string key = StoredAccess::key_of(kind, name);
@@ -102,7 +102,7 @@ Outcome<Done> store_record(const Call& call, std::string_view kind, const std::s
   // The first release would store the record, and ignore it.
   Outcome<void> stored = text ? call.raise_level() : Outcome<void>();
   // A removal is published in any case, because an unconfirmed change may still be on its way.
-  stored = stored ? publish_all(call, front::kOwnTenant, {record}) : stored;
+  stored = stored ? publish_all(call, kOwnTenant, {record}) : stored;
   if (!stored) {
     return fail(stored.error());
   }

@@ -13,6 +13,7 @@
 
 #include "broker/shard_server/common/witnesses.h"
 #include "broker/shard_server/server/membership_driver.h"
+#include "broker/shard_server/server/routes/outage_exchange.h"
 
 namespace godwit::shard_server {
 
@@ -22,7 +23,8 @@ class WitnessExchange {
     LocalShards& shards;
     PeerSessions& sessions;
     Leases& held;
-    const MembershipDriver& members;
+    MembershipDriver& members;
+    OutageExchange& outages;  // Its loans stand in for missing vouches.
   };
   explicit WitnessExchange(const Needs& needs);
 
@@ -47,6 +49,8 @@ class WitnessExchange {
   void hear(NodeId from, const records::LaneId& process, const records::WitnessReply& reply);
   void hear(NodeId from, const records::Revocation& revocation);
   void report_done(Instant now);
+  // Returns the witness, with the epochs of the previous process.
+  Witness& witness();
 
   void revoke(LocalShard& local, NodeId node);
   void revoke_silent(LocalShard& local, Instant now);
@@ -57,6 +61,7 @@ class WitnessExchange {
 
   Needs needs_;
   Witness witness_;
+  bool is_loaded_ = false;
   Vouches vouches_;
   std::map<std::pair<ShardId, NodeId>, Parting> partings_;
   std::uint64_t last_revocation_;

@@ -87,8 +87,25 @@ const level_card = ({level, available_level}) => card('Feature level',
     submit: () => api('POST', 'cluster/raise-level'),
   }));
 
+const kSpreadText = 'The feature level is raised, and the shards are spread over the storage ' +
+  'nodes while the cluster serves. There is no way back from either step.';
+
+/** @param {number} copies */
+const copies_word = (copies) => (copies === 5 ? 'five' : 'three');
+
+/** @type {(copies: number, text: string, is_final?: boolean) => Child} */
+const copies_button = (copies, text, is_final = true) =>
+  dialog_button(`Keep ${copies_word(copies)} copies`, 'all', {
+    text,
+    is_destructive: true,
+    ...(is_final ? {word: copies_word(copies)} : {}),
+    submit: async () => toast('quiet', (await api('POST', 'cluster/copies', {copies})).message),
+  });
+
 /** @param {Api.Cluster} cluster */
-function copies_card({nodes, is_spread, replicas_to_move}) {
+function copies_card({nodes, is_spread, copies, replicas_to_move}) {
+  const five = nodes.length >= 5 && copies_button(5,
+    `Any two nodes may then fail. That takes 5/3 of the disk space of three copies. ${kSpreadText}`);
   if (is_spread) {
     // The placement reaches its goal before the nodes have acted on it, so their reports count too.
     const late = nodes.find(({shards = '', replicas}) =>
@@ -96,17 +113,13 @@ function copies_card({nodes, is_spread, replicas_to_move}) {
     const rest = replicas_to_move > 0 ? `${counted(replicas_to_move, 'replica')} still to move.` :
       late && `${late.address} has yet to confirm its replicas.`;
     return card('Copies', el('p', {}, badge(rest ? 'warn' : 'good',
-      rest ?? 'All replicas are in their places.')), note('Each shard keeps three copies.'));
+      rest ?? 'All replicas are in their places.')),
+    note(`Each shard keeps ${copies_word(copies)} copies.`),
+    copies === 5 ? copies_button(3, 'Only one node may then fail at a time.', false) : five);
   }
   return card('Copies', el('p', {}, badge('quiet', 'Every storage node has every shard.')),
     note('Three copies allow up to 32 storage nodes.'),
-    dialog_button('Keep three copies', 'all', {
-      text: 'The feature level is raised, and the shards are spread over the storage nodes while ' +
-        'the cluster serves. There is no way back from either step.',
-      is_destructive: true,
-      word: 'three',
-      submit: async () => toast('quiet', (await api('POST', 'cluster/copies', {copies: 3})).message),
-    }));
+    copies_button(3, kSpreadText), five);
 }
 
 /** @type {(cluster: Api.Cluster, nodes: Api.Node[], removals: Map<string, Removal>) => Child} */
@@ -134,6 +147,28 @@ function seat_table(cluster, nodes, removals) {
   ], rows);
 }
 
+/** @type {(outage: Api.Outage, blocking: Api.Blocking) => Child} */
+const outage_card = ({lost = [], excluded = []}, {shards, subscriptions, filters, missing}) =>
+  card('Lost shards',
+    note(`Clients and publishes that need these shards are refused: ${lost.join(', ')}.`),
+    excluded.length > 0 && el('p', {}, badge('bad',
+      `Excluded: ${excluded.join(', ')}. Their sessions and groups miss what is published now.`)),
+    shards.length > 0 && [
+      note(`Publishes are blocked by ${counted(subscriptions, 'subscription')}.`),
+      filters.length > 0 && short_table('Filters that block', [
+        {title: 'Filter', class: 'text', cell: (one) => code(one.filter)},
+        {title: 'Subscriptions', class: 'number', cell: (one) => count(one.subscriptions)},
+      ], filters),
+      missing_notes(missing),
+      keyed(shards.join(), dialog_button('Exclude', 'all', {
+        text: 'Publishes are then acknowledged without the sessions and groups of these shards, ' +
+          'which never get them. That ends when a shard serves again.',
+        is_destructive: true,
+        word: 'exclude',
+        fields: () => field('Shards', 'chosen', shards.join(), {required: true}),
+        submit: ({chosen}) => api('POST', 'cluster/exclude', {shards: chosen, accept_loss: true}),
+      }))]);
+
 /** @type {Tab} */
 const kNodesTab = {
   tab: 'Nodes',
@@ -142,6 +177,8 @@ const kNodesTab = {
     /** @type {Map<string, Removal>} */
     const removals = new Map();
     const [news, body] = [el('div', {class: 'stack', role: 'status'}), el('div', {class: 'stack'})];
+    /** @type {Api.Blocking | null} */
+    let blocking = null;
     poll(signal, kSystemPauseMs, async () => {
       const {items, missing} = await api('GET', 'nodes');
       /** @type {Api.Cluster} */
@@ -154,7 +191,11 @@ const kNodesTab = {
         waits_for && banner({tone: 'warn', title: 'The cluster waits', text: waits_for.detail}),
         outage && banner({tone: 'bad', title: `No leader in ${counted(outage.shards, 'shard')}`,
           text: outage.needed ? `Start ${outage.needed} of ${outage.absent.join(', ')}.` : ''}));
-      patch(body,
+      // The search reads many sessions, so it is repeated only when the shards change.
+      const open = outage?.lost?.filter((one) => !outage.excluded?.includes(one));
+      if (!outage?.lost?.length) blocking = null;
+      else if (blocking?.shards.join() !== open?.join()) blocking = await api('GET', 'cluster/blocking');
+      patch(body, outage && blocking && outage_card(outage, blocking),
         el('section', {class: 'card'}, seat_table(cluster, items, removals), missing_notes(missing)),
         el('div', {class: 'cards'},
           nodes.length > 0 && [rebalance_card(cluster), copies_card(cluster)], level_card(cluster)));
