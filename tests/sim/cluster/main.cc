@@ -8,7 +8,6 @@
 #include "tests/sim/cluster/play/world.h"
 #include "tests/sim/cluster/script/draw.h"
 #include "tests/sim/cluster/search/search.h"
-#include "tests/testkit/folders.h"
 
 namespace godwit::cluster_sim {
 namespace {
@@ -42,7 +41,6 @@ int run(int count, char** values) {
   std::uint32_t mutant = 0;
   std::string script;
   std::string replayed;
-  std::string wanted;
   std::vector<std::string> themes;
   for (const Theme& theme : kThemes) {
     themes.emplace_back(theme.name);
@@ -56,7 +54,6 @@ int run(int count, char** values) {
   app.add_option("--jobs", options.jobs, "processes (1)")->check(CLI::Range(1, 1024));
   app.add_option("--theme", options.theme, "only this theme")->check(CLI::IsMember(themes));
   app.add_flag("--stop", options.stops_at_first, "stop at the first failure");
-  app.add_option("--find", wanted, "take this expected kind of finding for a failure");
   app.add_option("--shrink", options.shrink_tries, "runs for shrinking a failure (300)");
   app.add_option("--found", options.found, "the folder for shrunk scripts (build/found)");
   app.add_flag("--all-branches", options.demands_branches, "fail if a rare branch is not reached");
@@ -81,8 +78,6 @@ int run(int count, char** values) {
   } else if (twice > 0) {
     is_well = is_the_same_twice(options, twice);
   } else {
-    options.expected = expected_in(testkit::data_path("cluster/expected"));
-    options.expected.erase(wanted);
     is_well = search(options);
   }
   return is_well ? 0 : 1;

@@ -14,7 +14,7 @@ inline constexpr std::string_view kExcusePrefix = "excuse ";
 }
 
 struct Outcome {
-  // An empty text is no finding. A kind is one word, by which scripts name what they expect.
+  // An empty text is no finding. A kind is one word.
   void find(const std::string& kind, const std::string& text) {
     if (!text.empty()) {
       findings.emplace(kind, text);

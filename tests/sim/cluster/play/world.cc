@@ -85,7 +85,7 @@ class World {
   }
 
   void act(const Line& line) {
-    if (line.verb == "plan" || line.verb == "expect" || stage_.fleet.act(line)) {
+    if (line.verb == "plan" || stage_.fleet.act(line)) {
       return;
     }
     if (Faults::knows(line.verb)) {

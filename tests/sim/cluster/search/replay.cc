@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <algorithm>
 #include <fstream>
+#include <set>
 #include <sstream>
 
 #include "tests/sim/cluster/search/apart.h"
@@ -25,14 +26,7 @@ std::set<std::filesystem::path> scripts_in(const std::filesystem::path& path) {
   return files;
 }
 
-bool is_as_expected(const std::filesystem::path& file, const Script& script, Outcome outcome) {
-  const Line expect = first_line(script, "expect");
-  for (const std::string& kind : expect.words) {
-    if (outcome.findings.erase(kind) == 0) {
-      outcome.find("stale",
-                   kind + " is expected, but does not happen: it is mended, or needs a new script");
-    }
-  }
+bool passes(const std::filesystem::path& file, const Outcome& outcome) {
   for (const auto& [kind, text] : outcome.findings) {
     fmt::print("FAILED: script {}: {}: {}\n", file.filename().string(), kind, text);
   }
@@ -49,15 +43,6 @@ Script read_script(const std::filesystem::path& file) {
   return parse_script(text.str());
 }
 
-std::set<std::string> expected_in(const std::filesystem::path& folder) {
-  std::set<std::string> kinds;
-  for (const std::filesystem::path& file : scripts_in(folder)) {
-    const Line expect = first_line(read_script(file), "expect");
-    kinds.insert(expect.words.begin(), expect.words.end());
-  }
-  return kinds;
-}
-
 bool replay(const std::filesystem::path& path, std::size_t jobs) {
   const std::set<std::filesystem::path> files = scripts_in(path);
   std::size_t passed = 0;
@@ -65,13 +50,13 @@ bool replay(const std::filesystem::path& path, std::size_t jobs) {
   for (const std::filesystem::path& file : files) {
     const Script script = read_script(file);
     children.start([&] { play_and_print(script); },
-                   [&passed, file, script](const std::string& output) {
-                     passed += is_as_expected(file, script, outcomes_in(output).back()) ? 1U : 0U;
+                   [&passed, file](const std::string& output) {
+                     passed += passes(file, outcomes_in(output).back()) ? 1U : 0U;
                    });
     children.wait(jobs - 1);
   }
   children.wait();
-  fmt::print("{} of {} scripts end as expected\n", passed, files.size());
+  fmt::print("{} of {} scripts pass\n", passed, files.size());
   return passed == files.size() && passed > 0;
 }
 

@@ -4,6 +4,7 @@
 #include <sys/resource.h>
 #include <chrono>
 #include <fstream>
+#include <set>
 
 #include "tests/sim/cluster/script/draw.h"
 #include "tests/sim/cluster/script/shrink.h"
@@ -43,10 +44,8 @@ class Search {
     children_.wait();
     const bool has_reached_all = report();
     for (const auto& [kind, seeds] : seeds_of_) {
-      if (!options_.expected.contains(kind)) {
-        keep_shrunk(kind, *seeds.begin());
-        children_.wait(options_.jobs - 1);
-      }
+      keep_shrunk(kind, *seeds.begin());
+      children_.wait(options_.jobs - 1);
     }
     children_.wait();
     return !has_failed_ && (has_reached_all || !options_.demands_branches);
@@ -87,7 +86,7 @@ class Search {
     }
     for (const auto& [kind, text] : outcome.findings) {
       seeds_of_[kind].insert(seed);
-      if (!options_.expected.contains(kind) && seeds_of_[kind].size() <= kToldMax) {
+      if (seeds_of_[kind].size() <= kToldMax) {
         has_failed_ = true;
         fmt::print("FAILED: seed {}: {}: {}\n", seed, kind, text);
       }
@@ -116,9 +115,7 @@ class Search {
     }
     fmt::print("{}", unreached);
     for (const auto& [kind, seeds] : seeds_of_) {
-      fmt::print("{}: {} in {} seeds, first in seed {}\n",
-                 options_.expected.contains(kind) ? "expected" : "FAILED", kind, seeds.size(),
-                 *seeds.begin());
+      fmt::print("FAILED: {} in {} seeds, first in seed {}\n", kind, seeds.size(), *seeds.begin());
     }
     return unreached.empty();
   }

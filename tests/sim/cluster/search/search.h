@@ -2,7 +2,6 @@
 #pragma once
 
 #include <filesystem>
-#include <set>
 
 #include "tests/sim/cluster/script/script.h"
 
@@ -17,18 +16,14 @@ struct SearchOptions {
   bool stops_at_first = false;
   bool demands_branches = false;  // A rare branch that no seed reaches fails the search.
   std::size_t shrink_tries = 300;
-  std::set<std::string> expected;  // These kinds of findings are counted, and fail nothing.
   std::filesystem::path found = "build/found";
 };
 
-// These two return whether all is as expected.
+// These two return whether nothing was found.
 [[nodiscard]] bool search(const SearchOptions& options);
-// A script must end with the findings that its line `expect` names, and with no others.
 [[nodiscard]] bool replay(const std::filesystem::path& path, std::size_t jobs);
 
 // Throws std::invalid_argument.
 [[nodiscard]] Script read_script(const std::filesystem::path& file);
-// Returns the kinds that the scripts of a folder expect.
-[[nodiscard]] std::set<std::string> expected_in(const std::filesystem::path& folder);
 
 }  // namespace godwit::cluster_sim
