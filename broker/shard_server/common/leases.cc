@@ -185,6 +185,11 @@ bool Leases::is_fresh(ShardId shard, Instant now) const {
   return found != held_.end() && now < found->second.lease.fresh_until;
 }
 
+bool Leases::prolongs(const records::Lease& lease, Instant now) const {
+  return is_fresh(lease.shard, now) && lease.attachment != records::Attachment() &&
+         lease.attachment == held_.at(lease.shard).attachment;
+}
+
 bool Leases::knows_routes(ShardId shard, Instant now) const {
   const auto found = held_.find(shard);
   return found != held_.end() && now < found->second.routes_leased_until;

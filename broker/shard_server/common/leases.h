@@ -103,6 +103,9 @@ class Leases {
   [[nodiscard]] bool is_stale(ShardId shard, Instant now) const;
   [[nodiscard]] bool may_own(ShardId shard, Instant now) const;
   [[nodiscard]] bool is_fresh(ShardId shard, Instant now) const;
+  // Returns true if it renews a fresh lease of the same attachment, so that its place among other
+  // answers does not matter (P-7).
+  [[nodiscard]] bool prolongs(const records::Lease& lease, Instant now) const;
   // Returns true while the lease on the shard's routes lasts. The local replica then has all that
   // the leader had applied when the lease was requested.
   [[nodiscard]] bool knows_routes(ShardId shard, Instant now) const;

@@ -99,18 +99,11 @@ bool HeldInput::holds(ChunkTaken taken, PayloadRefs refs, Instant now) {
 }
 
 records::PeerBatch HeldInput::take_leases_of(NodeId from) {
-  std::deque<Held>& held = lines_.at({from, Transfers::Need::kPeerBatch});
-  auto& last = std::get<records::PeerBatch>(held.back().input);
+  auto& last =
+      std::get<records::PeerBatch>(lines_.at({from, Transfers::Need::kPeerBatch}).back().input);
+  const std::vector<records::Lease> leases = last.leases;
   records::PeerBatch urgent = take_leases(last);
-  const auto changes_attachment = [](const Held& one) {
-    const auto& earlier = std::get<records::PeerBatch>(one.input);
-    return !earlier.attach_replies.empty() ||
-           std::ranges::count(earlier.leases, records::Attachment(), &records::Lease::attachment) >
-               0;
-  };
-  if (!urgent.leases.empty() && std::ranges::any_of(held, changes_attachment)) {
-    last.leases = std::exchange(urgent.leases, {});
-  }
+  urgent.leases = last.leases = leases;
   urgent.from = last.from;
   return urgent;
 }

@@ -38,7 +38,8 @@ class HeldInput {
   [[nodiscard]] bool holds(NodeId from, raft::Message& message, Instant now);
   [[nodiscard]] bool holds(NodeId from, records::PeerBatch& peer_batch, Instant now);
   [[nodiscard]] bool holds(ChunkTaken taken, PayloadRefs refs, Instant now);
-  // Takes what may go ahead out of the last peer batch of a node, which is held.
+  // Takes what may go ahead out of the last peer batch of a node, which is held. Its leases are
+  // only copied.
   [[nodiscard]] records::PeerBatch take_leases_of(NodeId from);
 
   [[nodiscard]] std::vector<Released> take_released();

@@ -59,6 +59,8 @@ struct LocalShard {
   ShardClient& client;
   raft::Term led_term;  // The last term in which this process has led the shard.
   OutlineHistory history;
+  raft::LogIndex
+      outline_until;  // The fronts follow the outline while the replica lacks this entry.
   std::optional<Leadership> leadership;
   std::optional<KeptCopy>
       kept;  // Set while a new replica is behind the replica or outline before it.

@@ -213,6 +213,8 @@ void ShardServer::receive(NodeId from, records::PeerBatch peer_batch) {
     batches_.receive(from, std::move(peer_batch));
   } else if (is_current && !planted(Mutant::kLeasesWaitForPayloads)) {
     records::PeerBatch urgent = storage_.payloads().held().take_leases_of(from);
+    std::erase_if(urgent.leases,
+                  [&](const auto& one) { return !leases_.held().prolongs(one, shards_.now()); });
     batches_.read(from, urgent);
   }
 }

@@ -109,17 +109,21 @@ void OutageExchange::hold_subacks(ShardId shard, raft::LogIndex after, Instant u
 // if this node confirms no newer route meanwhile.
 void OutageExchange::answer(NodeId node, const records::OutageQuery& query, Instant now) {
   for (const ShardId shard : query.silent) {
-    if (needs_.held.is_fresh(shard, now) || !has_routes(shard)) {
+    if (needs_.held.is_fresh(shard, now)) {
       continue;
     }
     const KnownShard& known = needs_.shards.known().at(shard);
+    // A node without the routes has a say too, once it has had the time to get a lease.
+    const bool relies = has_routes(shard) && needs_.held.state(shard).is_down(now);
+    const bool is_unserved =
+        !needs_.held.may_own(shard, now) && now >= needs_.shards.identity().started + kOwnerLease;
     records::OutageReport report{.shard = shard,
                                  .query = query.number,
-                                 .is_down = needs_.held.state(shard).is_down(now),
+                                 .is_down = relies || is_unserved,
                                  .is_excluded = is_excluded(shard),
                                  .routes = known.routes_changed_at().value(),
                                  .applied = known.follows_outline() ? 0 : known.applied().value()};
-    const bool is_asked = report.is_down && std::ranges::binary_search(query.lacking, shard);
+    const bool is_asked = relies && std::ranges::binary_search(query.lacking, shard);
     asked_for_loan_ = is_asked ? now : asked_for_loan_;
     if (is_asked && may_lend_) {
       const Duration left =
@@ -155,11 +159,11 @@ void OutageExchange::hear(NodeId from, const records::OutageReport& report, Inst
                                              std::min<Duration>(report.loan, kLoanMax));
     }
   }
-  if (known.follows_outline() && known.applied() < outage.needed &&
-      report.applied >= outage.needed.value() && !needs_.held.may_skip(report.shard, now) &&
+  if (known.applied() < outage.needed && report.applied >= outage.needed.value() &&
+      !needs_.held.may_skip(report.shard, now) &&
       now >= std::max(outage.outline_asked, known.outline().last_piece_at()) + kOutlinePatience) {
     outage.outline_asked = now;
-    needs_.outlines.ask_follower(known, from);
+    needs_.outlines.ask_follower(known, from, outage.needed);
   }
 }
 
@@ -186,7 +190,11 @@ bool OutageExchange::exclude(ShardId shard) {
 // The shard may go on behind a partition. So its connections are cut off first, and two other nodes
 // have to know that.
 void OutageExchange::skip_clean_sessions(const KnownShard& known, Outage& outage, Instant now) {
-  if (!has_routes(known.id())) {
+  // New entries mostly mean that the shard returns, and a further cutoff would close its new
+  // clients.
+  const bool may_return =
+      outage.cut_at != known.applied() && needs_.held.state(known.id()).skips_clean_until > now;
+  if (!has_routes(known.id()) || may_return) {
     return;
   }
   if (std::exchange(outage.cut_at, known.applied()) != known.applied()) {

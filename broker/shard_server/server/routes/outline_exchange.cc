@@ -86,10 +86,10 @@ void OutlineExchange::hear(NodeId from, const records::PeerBatch& peer_batch) {
 }
 
 void OutlineExchange::follow_votes() {
-  if (!needs_.shards.identity().is_spread) {
+  if (!needs_.shards.identity().is_spread && !has_borrowed_) {
     return;
   }
-  if (!std::exchange(is_spread_, true)) {
+  if (needs_.shards.identity().is_spread && !std::exchange(is_spread_, true)) {
     std::ranges::for_each(needs_.shards, [this](const LocalShard& local) { announce(local); });
   }
   needs_.sources.follow_votes(needs_.router.to_fronts());
@@ -228,7 +228,13 @@ void OutlineExchange::ask(Outline& outline) {
   }
 }
 
-void OutlineExchange::ask_follower(KnownShard& known, NodeId node) {
+void OutlineExchange::ask_follower(KnownShard& known, NodeId node, raft::LogIndex needed) {
+  if (!known.follows_outline()) {
+    rare_branch<"a replica that is behind gives way to an outline">();
+    has_borrowed_ = true;
+    needs_.shards.at(known.id()).outline_until = needed;
+    needs_.sources.use_outline(needs_.shards.at(known.id()), needs_.router.to_fronts());
+  }
   // A leader that is met again or elected is asked anew.
   if (const auto leader = known.outline().leader(); !leader || !needs_.sessions.is_open(*leader)) {
     rare_branch<"a follower is asked for an outline">();

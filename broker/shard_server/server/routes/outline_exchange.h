@@ -44,8 +44,9 @@ class OutlineExchange {
       local.history.add(*local.replica, now);
     }
   }
-  // Asks a node that has a replica for the outline, because no leader is reached.
-  void ask_follower(KnownShard& known, NodeId node);
+  // Asks a node that has a replica for the outline, because no leader is reached. It stands in for
+  // a replica here until that has the entry `needed`.
+  void ask_follower(KnownShard& known, NodeId node, raft::LogIndex needed);
   // Adds the pieces that are due to the peer batches. Call it in each turn.
   void write(Instant now);
   // Returns true if the last turn has put off a whole outline for which there was room.
@@ -69,7 +70,8 @@ class OutlineExchange {
   std::map<std::pair<ShardId, NodeId>, OutlineFeed> lent_;
   std::size_t made_bytes_ = 0;  // The cost of the whole outlines of this turn.
   bool has_work_ = false;
-  bool is_spread_ = false;  // The storage nodes get the news of leaders too.
+  bool has_borrowed_ = false;  // An outline has stood in for a replica.
+  bool is_spread_ = false;     // The storage nodes get the news of leaders too.
 };
 
 }  // namespace godwit::shard_server

@@ -47,7 +47,8 @@ void RouteSources::end_kept_copy(LocalShard& local, Answers& answers) {
 void RouteSources::follow_votes(Answers& answers) {
   shards_.for_each_busy([&](LocalShard& local) {
     const raft::ReplicaId id = shards_.driver().find_group(group_of(local.id))->replica;
-    if (local.leadership || local.replica->configuration().is_voter(id)) {
+    const bool stays = !shards_.identity().is_spread || local.replica->configuration().is_voter(id);
+    if (local.leadership || (stays && local.replica->applied() >= local.outline_until)) {
       use_replica(local, answers);
     } else {
       use_outline(local, answers);

@@ -26,7 +26,8 @@ class RouteSources {
   // Brings the fronts up to date, unless the copy that they keep is still newer than the replica.
   void end_kept_copy(LocalShard& local, Answers& answers);
 
-  // Changes the source of each shard whose replica has got or lost its vote.
+  // Changes the source of each shard whose replica has got or lost its vote, or is behind in an
+  // outage.
   void follow_votes(Answers& answers);
   // These two do nothing if that is the source already.
   void use_outline(LocalShard& local, Answers& answers);
