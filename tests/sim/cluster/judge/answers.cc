@@ -130,7 +130,7 @@ void judge_answers(const History& history, Outcome& outcome) {
   for (const Connection& connection : history.connections) {
     if (connection.is_closed_by_broker && !has_cause_to_close(history, connection, outcome)) {
       outcome.find(
-          history.plan.line.has("pieces") ? "lease-waits-for-payloads" : "closed-without-cause",
+          "closed-without-cause",
           fmt::format(
               "node {} closed {} at {} ms: {}", connection.place, connection.client->word(0),
               (connection.ended - kBegin) / std::chrono::milliseconds(1),

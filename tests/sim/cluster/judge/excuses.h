@@ -37,6 +37,9 @@ enum class Excuse : std::uint8_t {
   kOnlyConnected,
   kBelowLevel4,
   kNoMajority,
+  kFurtherFault,
+  kReplicasBehind,
+  kRetainedInFlight,
 };
 
 struct Quotation {
@@ -87,6 +90,12 @@ inline constexpr auto kExcuses = std::to_array<Quotation>({
     {Excuse::kBelowLevel4, "operations/upgrade.md",
      "Below level 4, a cluster has these weaknesses"},
     {Excuse::kNoMajority, "clustering.md", "In any other cluster, durable publishing stops."},
+    {Excuse::kFurtherFault, "clustering.md",
+     "A third failure or a change of members in the seconds before may leave too few witnesses"},
+    {Excuse::kReplicasBehind, "clustering.md",
+     "and a surviving replica of the shard has its last subscription"},
+    {Excuse::kRetainedInFlight, "clustering.md",
+     "gets its PUBCOMP when the shard returns, and holds up that client's later publishes"},
 });
 
 }  // namespace godwit::cluster_sim

@@ -12,6 +12,8 @@ namespace {
 constexpr Duration kLeasesEnd = std::chrono::seconds(6);
 constexpr Duration kServiceMax = std::chrono::seconds(10);
 constexpr Duration kBacklogMax = std::chrono::seconds(60);
+// After a change of members, the shards have their witnesses within this time.
+constexpr Duration kAppointment = std::chrono::seconds(3);
 
 class Outage {
  public:
@@ -30,6 +32,11 @@ class Outage {
     const bool may_serve = std::popcount(places_) >= 3 && history_.ordered_since != kNever &&
                            std::popcount(lost_) < history_.plan.shards;
     if (stage_.outcome.excuses(Excuse::kNoMajority, lost_ != 0 && !may_serve)) {
+      return;
+    }
+    if (lost_ != 0 && !stage_.await(kServiceMax / 2, [&] { return look_at_nodes(); }).empty() &&
+        (stage_.outcome.excuses(Excuse::kFurtherFault, may_lack_witnesses()) ||
+         stage_.outcome.excuses(Excuse::kReplicasBehind, are_replicas_behind()))) {
       return;
     }
     ++stage_.outcome.counts[lost_ == 0 ? "judged lasting faults" : "judged lost shards"];
@@ -92,6 +99,54 @@ class Outage {
            }) > (has_five ? 2 : 1);
   }
 
+  [[nodiscard]] bool may_lack_witnesses() const {
+    Period loss{kNever, kBegin};  // The faults that stay have begun in this time.
+    for (const Trouble& one : history_.troubles) {
+      if ((one.kind & Trouble::kFault) != 0 && one.period.until == kNever &&
+          (one.places & ~places_) != 0) {
+        loss = {std::min(loss.from, one.period.from), std::max(loss.until, one.period.from)};
+      }
+    }
+    const auto is_further = [&](const Trouble& one) {
+      const bool stays = one.period.until == kNever && (one.places & ~places_) != 0;
+      return (one.kind & Trouble::kFault) != 0 && (one.places & places_) != 0 && !stays &&
+             one.period.meets({loss.until - kAftermath, loss.until + kTransit});
+    };
+    const auto has_run_throughout = [&](const Machine& one) {
+      return (places_ & bit(one.place)) != 0 &&
+             !history_.has(Trouble::kEnd, {loss.until}, bit(one.place));
+    };
+    return history_.members_changed + kAppointment > loss.from ||
+           std::ranges::any_of(history_.troubles, is_further) ||
+           std::ranges::none_of(stage_.brokers, has_run_throughout);
+  }
+
+  // A replica that has lost its power may have applied less than the outlines of other nodes have.
+  [[nodiscard]] bool are_replicas_behind() const {
+    for (std::uint16_t shard = 0; shard < history_.plan.shards; ++shard) {
+      raft::LogIndex needed;
+      raft::LogIndex applied;
+      for (const Machine& one : stage_.brokers) {
+        if ((places_ & bit(one.place)) != 0 && one.runs()) {
+          const auto& known = one.shards().known().at(ShardId(shard));
+          needed = std::max(needed, known.routes_changed_at());
+          applied = known.follows_outline() ? applied : std::max(applied, known.applied());
+        }
+      }
+      if ((lost_ & bit(shard)) != 0 && applied < needed) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  [[nodiscard]] bool retains_in_lost_shard(const SimClient& client) const {
+    return std::ranges::any_of(history_.messages, [&](const Message& one) {
+      return one.qos == 2 && one.retain && !one.is_will && !is_healthy(one.topic) &&
+             &one.client() == &client.line() && one.taken != kNever && one.completed == kNever;
+    });
+  }
+
   [[nodiscard]] bool is_healthy(std::string_view name) const {
     return (lost_ & bit(history_.shard_of(name))) == 0;
   }
@@ -151,7 +206,9 @@ class Outage {
           (client.line().has("once") && !client.connected())) {
         continue;
       }
-      if (!client.is_served()) {
+      if (!client.is_served() &&
+          !stage_.outcome.excuses(Excuse::kRetainedInFlight,
+                                  are_online && retains_in_lost_shard(client))) {
         return client.name() + (are_online ? " waits for answers" : " is not accepted");
       }
       // A long queue may take its time, as long as it moves.

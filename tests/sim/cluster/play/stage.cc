@@ -39,6 +39,10 @@ void Stage::tick() {
   };
   note(history.ordered_since, membership::Feature::kLargePayloads);
   note(history.level_4_since, membership::Feature::kCutoffs);
+  if (const auto* state = members.newest();
+      state != nullptr && std::exchange(version_, state->version) != state->version) {
+    history.members_changed = history.now;
+  }
   if (trace.readable()) {
     say_leaders();
   }

@@ -60,6 +60,7 @@ class Stage final : private Brokers::Observer {
   ProcessInvariants processes_{brokers, members, history};
   std::set<std::size_t> killed_;
   std::string said_;
+  std::uint64_t version_ = 0;
 };
 
 }  // namespace godwit::cluster_sim

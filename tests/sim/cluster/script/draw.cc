@@ -80,7 +80,7 @@ void draw_outage(Draft& draft) {
       .with("nodes", nodes)
       .with("shards", 3 + draft.below(2))
       .with("spread", nodes > 3 ? draft.maybe(3) : 0);
-  draft.length = 4'000;
+  draft.length = 8'000;
   draw_storms(draft, draft.below(2));
   const std::size_t first = draft.below(nodes);
   const std::size_t second = (first + 1 + draft.below(nodes - 1)) % nodes;
@@ -92,9 +92,13 @@ void draw_outage(Draft& draft) {
     return;
   }
   for (const std::size_t place : {first, nodes > 3 ? second : first}) {
-    const std::size_t at = kOpening + draft.below(draft.length);
+    const std::size_t at = 3'000 + draft.below(3'000);  // The shards have witnesses by then.
     draft.add(at, draft.pick({"kill", "kill", "isolate", "freeze"}), {std::to_string(place)})
         .with("stays");
+  }
+  if (nodes > 3 && draft.one_in(3)) {
+    const std::size_t at = 7'000 + draft.below(6'000);
+    draft.add(at, draft.pick({"kill", "stop"}), {draft.place(nodes)}).with("for", 500);
   }
 }
 
