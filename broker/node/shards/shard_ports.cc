@@ -223,7 +223,7 @@ class NodeShards::Here final : public front::ShardPort {
     constexpr Duration kReturn = std::chrono::milliseconds(500);
     shard_server::ShardServer& server = shards_.shard_server_;
     for (const shard_server::LocalShard& local : server.shards()) {
-      if (server.members().has_former_owner(local)) {
+      if (local.has_former_owner(*server.members().membership().record().state)) {
         former_clients_back_at_ = now + kReturn;
       }
     }

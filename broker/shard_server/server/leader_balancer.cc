@@ -14,17 +14,6 @@ constexpr Duration kHandOverInterval = std::chrono::milliseconds(100);
 // A disk counts as stalled after this time, which is more than a write to a busy disk takes.
 constexpr Duration kDiskPatience = std::chrono::seconds(3);
 
-// The clients of a former storage node that is still attached wait for the end of its lease (P-9).
-// Edge nodes may come and go all the time, so nothing waits until the last of them is forgotten.
-bool has_former_owner(const LocalShard& local, const membership::State& state) {
-  if (local.client.is_down()) {
-    return false;  // Its clients do not come back anyway.
-  }
-  return std::ranges::any_of(local.replica->shard().lanes().attachments(), [&](const auto& one) {
-    return !is_edge(one.second.node) && state.find(one.second.node) == nullptr;
-  });
-}
-
 }  // namespace
 
 void LeaderBalancer::role_changed(ShardId shard, const raft::RoleChange& change) {
@@ -112,7 +101,7 @@ std::optional<raft::ReplicaId> LeaderBalancer::successor(LocalShard& local) cons
   }
   // Rebalance only while all voters are up and no former one is attached: a new leader would have
   // to wait all over again for the lease of a dead node to expire.
-  const bool is_whole = !has_former_owner(local, *members_.membership().record().state) &&
+  const bool is_whole = !local.has_former_owner(*members_.membership().record().state) &&
                         std::ranges::all_of(voters, [&](const raft::Member& member) {
                           return member.node == self || is_fit(member);
                         });

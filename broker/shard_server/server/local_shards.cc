@@ -58,6 +58,15 @@ bool keeps_up(const raft::Raft& core, raft::ReplicaId follower, raft::LogIndex a
          peer->match().value() + kLagMax >= core.log().last().index.value();
 }
 
+// Edge nodes may come and go all the time, so nothing waits until the last of them is forgotten.
+// The clients of a shard that is down do not come back anyway.
+bool LocalShard::has_former_owner(const membership::State& state) const {
+  return !client.is_down() &&
+         std::ranges::any_of(replica->shard().lanes().attachments(), [&](const auto& one) {
+           return !is_edge(one.second.node) && state.find(one.second.node) == nullptr;
+         });
+}
+
 void LocalShard::step_down(Answers& answers) {
   if (leadership) {
     leadership->end(answers);

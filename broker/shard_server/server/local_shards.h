@@ -21,6 +21,7 @@
 #include "broker/shard_server/replica/front_feed.h"
 #include "broker/shard_server/replica/known_shards.h"
 #include "broker/shard_server/replica/outline_history.h"
+#include "cluster/membership/state.h"
 #include "cluster/replica/disk/commit_queue.h"
 #include "cluster/replica/driver.h"
 
@@ -48,6 +49,9 @@ struct LocalShard {
   }
   // Ends the leadership, if there is one.
   void step_down(Answers& answers);
+  // Returns whether a former storage node is still attached to the shard. Its clients wait for the
+  // end of its lease then, wherever they connect (P-9).
+  [[nodiscard]] bool has_former_owner(const membership::State& state) const;
   // Returns when work is next due without new input (Leadership::next_deadline).
   [[nodiscard]] Instant next_deadline(bool is_held) const {
     return std::min(replica->next_save(), leadership ? leadership->next_deadline(is_held) : kNever);

@@ -435,8 +435,9 @@ bool MembershipDriver::should_witness(NodeId node) const {
     return false;
   }
   const membership::State& state = *membership_->record().state;
-  return state.is_spread() ? membership::votes_on(state.placement[kMetaGroup.value()], node)
-                           : !is_edge(node);
+  return state.is_spread() && state.nodes.size() > membership::kMostVoters
+             ? membership::votes_on(state.placement[kMetaGroup.value()], node)
+             : !is_edge(node);
 }
 
 bool MembershipDriver::is_incomplete(NodeId node) const {

@@ -104,8 +104,8 @@ class MembershipDriver {
   // Returns whether a member has reported a replica that is missing or new. It may be this node.
   // In a spread cluster a replica that arrives by a move does not count.
   [[nodiscard]] bool is_incomplete(NodeId node) const;
-  // Returns whether the shards should have this node as a witness: every storage node, or in a
-  // spread cluster the voters of the meta group.
+  // Returns whether the shards should have this node as a witness: every storage node, or among
+  // more than five the voters of the meta group.
   [[nodiscard]] bool should_witness(NodeId node) const;
   // Returns whether the stored state has given this id, and no longer has it.
   [[nodiscard]] bool is_former(NodeId node) const;

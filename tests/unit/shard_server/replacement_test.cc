@@ -94,7 +94,7 @@ TEST_F(ReplacementTest, the_sessions_of_a_replaced_node_are_free_as_early_as_tho
   ShardServer& server = cluster_.server(0);
   const auto is_attached = [&] {
     return std::ranges::any_of(server.shards(), [&](const LocalShard& local) {
-      return server.members().has_former_owner(local);
+      return local.has_former_owner(*server.members().membership().record().state);
     });
   };
   ASSERT_TRUE(cluster_.until(is_attached));

@@ -95,7 +95,7 @@ inline constexpr auto kExcuses = std::to_array<Quotation>({
     {Excuse::kReplicasBehind, "clustering.md",
      "and a surviving replica of the shard has its last subscription"},
     {Excuse::kRetainedInFlight, "clustering.md",
-     "gets its PUBCOMP when the shard returns, and holds up that client's later publishes"},
+     "gets its PUBCOMP when the shard returns, and may hold up that client until then"},
 });
 
 }  // namespace godwit::cluster_sim

@@ -206,9 +206,11 @@ class Outage {
           (client.line().has("once") && !client.connected())) {
         continue;
       }
-      if (!client.is_served() &&
-          !stage_.outcome.excuses(Excuse::kRetainedInFlight,
-                                  are_online && retains_in_lost_shard(client))) {
+      if (stage_.outcome.excuses(Excuse::kRetainedInFlight,
+                                 are_online && retains_in_lost_shard(client))) {
+        continue;
+      }
+      if (!client.is_served()) {
         return client.name() + (are_online ? " waits for answers" : " is not accepted");
       }
       // A long queue may take its time, as long as it moves.
