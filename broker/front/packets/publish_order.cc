@@ -18,8 +18,6 @@ constexpr std::size_t kOrderTableSize = 8'192;
 // and would hold back the acknowledgements and takeovers of other clients.
 constexpr Duration kArrivalPatience = std::chrono::seconds(5);
 
-constexpr unsigned kRetainBit = 0x01;
-
 mqtt::Qos qos_of(const mqtt::Frame& frame) {
   return static_cast<mqtt::Qos>((frame.flags >> 1U) & 3U);
 }
@@ -38,7 +36,7 @@ PublishWay way_of(const Connection& connection, const mqtt::Frame& frame,
                   const FrontSettings& settings) {
   BigEndianReader body(frame.body);
   const std::string_view topic = as_text(body.run(body.number(2)));
-  if (!topic.empty() && (frame.flags & kRetainBit) == 0) {
+  if (!topic.empty() && !has_retain_flag(frame)) {
     return {topic};
   }
   const auto publish = peek_publish(connection, frame, settings.limits.codec);
@@ -98,7 +96,7 @@ bool PublishOrder::holds_publish(Connection& connection, const mqtt::Frame& fram
 // kept.
 bool PublishOrder::waits_for_other_qos(const Connection& connection, const mqtt::Frame& frame,
                                        std::size_t hash, Instant now) {
-  if ((frame.flags & kRetainBit) == 0) {
+  if (!has_retain_flag(frame)) {
     return false;
   }
   if (qos_of(frame) == mqtt::Qos::kExactlyOnce) {

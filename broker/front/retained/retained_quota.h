@@ -47,8 +47,7 @@ class RetainedQuota {
 
   // Returns true if the packet must wait for a ResumeInput.
   [[nodiscard]] bool holds(Connection& connection, const mqtt::Frame& frame, Instant now) {
-    constexpr unsigned kRetainBit = 0x01;
-    return frame.type == mqtt::PacketType::kPublish && (frame.flags & kRetainBit) != 0 &&
+    return frame.type == mqtt::PacketType::kPublish && has_retain_flag(frame) &&
            holds_retained(connection, frame, now);
   }
   // Returns whether the connection's publish may be retained. Called when the publish proceeds,

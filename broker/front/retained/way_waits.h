@@ -32,8 +32,7 @@ class WayWaits {
   void wait(const Write& write, std::function<void()> route);
   // Returns true if this packet has to wait; it is read again after a ResumeInput.
   [[nodiscard]] bool holds(Connection& connection, const mqtt::Frame& frame) {
-    constexpr unsigned kRetainFlag = 0x01;
-    return (frame.flags & kRetainFlag) != 0 && !settings_.shards.is_clustered &&
+    return has_retain_flag(frame) && !settings_.shards.is_clustered &&
            holds_retained(connection, frame);
   }
   // See TopicWays::widen.

@@ -63,6 +63,9 @@ class HeldLeases {
   [[nodiscard]] bool is_down(ShardId shard, Instant now) const {
     return !of_.empty() && state(shard).is_down(now);
   }
+  [[nodiscard]] bool is_cut_off(ShardId shard, records::Epoch connection) const {
+    return !of_.empty() && connection < state(shard).closed_below;
+  }
   [[nodiscard]] bool has_full_shards() const { return full_ > 0; }
   [[nodiscard]] bool is_full(ShardId shard) const { return full_ > 0 && state(shard).is_full; }
   // Requires a cluster.

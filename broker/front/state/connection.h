@@ -241,6 +241,10 @@ class ConnectionTable {
   std::size_t size_ = 0;
 };
 
+[[nodiscard]] inline bool has_retain_flag(const mqtt::Frame& frame) {
+  return (frame.flags & 1U) != 0;
+}
+
 // Decodes a PUBLISH that may have to wait, with the topic of its alias. Returns nothing for any
 // other packet, and for one that is malformed or has an unknown alias.
 [[nodiscard, gnu::noinline]] std::optional<mqtt::Publish> peek_publish(

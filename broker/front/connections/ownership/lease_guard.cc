@@ -7,11 +7,15 @@
 namespace godwit::front {
 
 void LeaseGuard::opened(ShardId shard, records::ConnectionNumber number, Instant now) {
-  if (needs_.leases.is_fresh(shard, now)) {
+  Connection* connection = needs_.connections.find(number);
+  if (connection == nullptr || !connection->is<Open>()) {
     return;
   }
-  if (Connection* connection = needs_.connections.find(number);
-      connection != nullptr && connection->is<Open>()) {
+  // P-31: the cutoff may have overtaken the answer of the shard.
+  if (const auto& session = connection->slot()->in_shard;
+      session != nullptr && needs_.leases.is_cut_off(shard, session->by.epoch)) {
+    close(*connection);
+  } else if (!needs_.leases.is_fresh(shard, now)) {
     suspend(*connection);
   }
 }
@@ -24,7 +28,7 @@ void LeaseGuard::advance(Instant now) {
       return;
     }
     if (std::ranges::binary_search(lost_shards, slot.in_shard->shard) ||
-        slot.in_shard->by.epoch < needs_.leases.state(slot.in_shard->shard).closed_below) {
+        needs_.leases.is_cut_off(slot.in_shard->shard, slot.in_shard->by.epoch)) {
       lost.push_back(slot.connection);
     } else if (needs_.leases.is_fresh(slot.in_shard->shard, now)) {
       resume(*slot.connection);

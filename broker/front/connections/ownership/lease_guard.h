@@ -30,6 +30,7 @@ class LeaseGuard {
   void advance(Instant now);
   [[nodiscard]] Instant next_deadline() const { return needs_.leases.next_change(); }
   // Holds back the CONNACK of a session that was opened under a stale lease.
+  // Closes a connection that is cut off already.
   void opened(ShardId shard, records::ConnectionNumber number, Instant now);
   // Closes a connection that a cutoff covers, whatever this node's clock says (P-27).
   void cut_off(records::ConnectionNumber number);

@@ -199,9 +199,10 @@ void OutageExchange::skip_clean_sessions(const KnownShard& known, Outage& outage
   }
   if (std::exchange(outage.cut_at, known.applied()) != known.applied()) {
     outage.cut_before = last_query_ + 1;
+    // This covers whoever has subscribed up to that entry, and nobody who connects after it.
     const records::Epoch epoch =
         std::max(records::after(known.last_epoch()),
-                 records::Epoch((known.applied().value() + 1) * shard::kEpochsAnEntry));
+                 records::Epoch(known.applied().value() * shard::kEpochsAnEntry));
     std::vector<NodeId> nodes = needs_.sessions.partners();
     nodes.push_back(needs_.shards.identity().node);
     for (const NodeId node : nodes) {
