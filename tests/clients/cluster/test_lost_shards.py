@@ -151,7 +151,7 @@ class FullDisks(OutageTest):
         for node, disk in disks.items():
             node.command = [*disk.wrapper, *with_settings(node.command, WANTS_HALF)]
         self.start(*nodes)
-        self.wait_until_even(*nodes)
+        self.spread(*nodes)  # Otherwise the votes would leave the full nodes.
         outage = Outage(nodes, clients=2, among=others)
         publisher = self.connected(first, outage.spared[1])
         for node in outage.victims:

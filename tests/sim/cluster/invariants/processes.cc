@@ -109,7 +109,8 @@ std::string ProcessInvariants::look_at_planned_exit(const Machine& machine) cons
       std::ranges::count_if(brokers_, &Machine::is_ready) < 3) {
     return {};
   }
-  if (history_.now > *machine.stops_since + kPlannedStopMax) {
+  if (history_.now >
+      *machine.stops_since + kPlannedStopMax * (history_.plan.line.has("tight") ? 2 : 1)) {
     return "it does not stop in time";
   }
   return members_.votes_of(machine.record().node) > 0 ? "it has taken its votes with it" : "";

@@ -113,8 +113,9 @@ class Losses {
     const int ticks_to_threads = history_.plan.line.number("threads") > 1 ? 1 : 0;
     const Duration hop =
         history_.plan.tick * (path != bit((*connection)->place) ? 8 : ticks_to_threads);
+    // The events of one tick differ by nanoseconds.
     const bool has_just_come =
-        (*connection)->accepted + hop > period.from &&
+        (*connection)->accepted + hop + hop / 100 > period.from &&
         session.cover(message, {(*connection)->opened, period.until}).floor != kNoQos;
     if (outcome_.excuses(Excuse::kRoutesFollow, has_just_come)) {
       return true;

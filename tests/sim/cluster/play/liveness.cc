@@ -143,7 +143,8 @@ class Outage {
   [[nodiscard]] bool retains_in_lost_shard(const SimClient& client) const {
     return std::ranges::any_of(history_.messages, [&](const Message& one) {
       return one.qos == 2 && one.retain && !one.is_will && !is_healthy(one.topic) &&
-             &one.client() == &client.line() && one.taken != kNever && one.completed == kNever;
+             &one.client() == &client.line() && one.sent() < began_ + kLeasesEnd &&
+             one.refused == kNever && one.completed == kNever;
     });
   }
 
