@@ -53,7 +53,10 @@ class Arrivals {
     const Bits from_its_qos = possible >> static_cast<unsigned>(arrival.qos);
     const bool is_granted = arrival.qos <= message.qos &&
                             (arrival.qos == message.qos ? from_its_qos : from_its_qos & 1U) != 0;
-    if (!is_granted &&
+    // A SUBSCRIBE that raises the QoS may end No Local before the old QoS.
+    const bool is_changing =
+        arrival.qos == 0 && possible != 0 && session_.cover(message.topic, period).changes_way();
+    if (!is_granted && !outcome_.excuses(Excuse::kBothWays, is_changing) &&
         !outcome_.excuses(Excuse::kFirstMember,
                           arrival.topic == kSharedTopic && arrival.qos == 0 && possible != 0 &&
                               (session_.cover(message, period).floor == kNoQos ||
