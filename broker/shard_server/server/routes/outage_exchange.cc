@@ -159,11 +159,11 @@ void OutageExchange::hear(NodeId from, const records::OutageReport& report, Inst
                                              std::min<Duration>(report.loan, kLoanMax));
     }
   }
-  if (known.applied() < outage.needed && report.applied >= outage.needed.value() &&
-      !needs_.held.may_skip(report.shard, now) &&
+  if ((known.applied() < outage.needed || !has_routes(report.shard)) &&
+      report.applied >= outage.needed.value() && !needs_.held.may_skip(report.shard, now) &&
       now >= std::max(outage.outline_asked, known.outline().last_piece_at()) + kOutlinePatience) {
     outage.outline_asked = now;
-    needs_.outlines.ask_follower(known, from, outage.needed);
+    needs_.outlines.ask_follower(known, from, raft::LogIndex(report.applied));
   }
 }
 
