@@ -30,7 +30,8 @@ bool has_cause_to_refuse(const History& history, const Message& message, const A
     }
     needed |= has_route ? bit(history.shard_of(session.name())) : 0;
   }
-  return history.plan.room > 3 &&
+  // Three nodes get witnesses too, when a replaced one is still attached.
+  return (history.plan.room > 3 || history.members_changed > history.ordered_since) &&
          history.feels(Trouble::kNoLeader, period, bit(attempt.connection->place), needed);
 }
 
@@ -67,6 +68,18 @@ bool may_be_overtaken(const History& history, const Connection& connection) {
   });
 }
 
+bool may_be_lost_for_others(const History& history, const Connection& connection) {
+  const Bits shard = bit(history.shard_of(connection.client->word(0)));
+  int nodes = 0;
+  for (std::size_t place = 0; place < history.plan.places(); ++place) {
+    nodes += history.has(Trouble::kNoLeader, {connection.ended - kTransit, connection.ended},
+                         bit(place), shard)
+                 ? 1
+                 : 0;
+  }
+  return history.plan.room > 3 && nodes >= 3;
+}
+
 bool has_cause_to_close(const History& history, const Connection& connection, Outcome& outcome) {
   using enum mqtt::ReasonCode;
   const Period period{connection.accepted == kNever ? connection.opened : connection.ended,
@@ -86,6 +99,8 @@ bool has_cause_to_close(const History& history, const Connection& connection, Ou
          outcome.excuses(Excuse::kBelowLevel4, history.is_below_level_4(connection.opened) &&
                                                    may_be(kServerBusy) &&
                                                    has_slow_retained(history, connection)) ||
+         outcome.excuses(Excuse::kLostForOthers,
+                         is_unavailable && may_be_lost_for_others(history, connection)) ||
          outcome.excuses(Excuse::kStaleConnect, (is_unavailable || may_be(kSessionTakenOver)) &&
                                                     may_be_overtaken(history, connection));
 }

@@ -40,6 +40,7 @@ enum class Excuse : std::uint8_t {
   kFurtherFault,
   kReplicasBehind,
   kRetainedInFlight,
+  kLostForOthers,
 };
 
 struct Quotation {
@@ -96,6 +97,8 @@ inline constexpr auto kExcuses = std::to_array<Quotation>({
      "and a surviving replica of the shard has its last subscription"},
     {Excuse::kRetainedInFlight, "clustering.md",
      "gets its PUBCOMP when the shard returns, and may hold up that client until then"},
+    {Excuse::kLostForOthers, "clustering.md",
+     "Its clients are disconnected then, also at nodes that still reach it."},
 });
 
 }  // namespace godwit::cluster_sim
