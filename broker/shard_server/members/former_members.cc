@@ -11,7 +11,11 @@ void FormerMembers::look(const membership::State& state, const membership::Peers
     known_to_all_ = std::move(rounds_.front().state);
   }
   const membership::State& last = rounds_.empty() ? known_to_all_ : rounds_.back().state;
-  if (state.version > last.version && rounds_.size() < kRoundsMax) {
+  if (state.version > last.version) {
+    // The newest state cannot wait, because the members that report it now may die.
+    if (rounds_.size() == kRoundsMax) {
+      rounds_.pop_back();
+    }
     rounds_.push_back({state, state.members()});
   }
   for (Round& round : rounds_) {
