@@ -156,6 +156,27 @@ TEST_F(LostShard, no_suback_comes_while_a_loan_lasts) {
   EXPECT_EQ(received(reader), Texts{"x"});
 }
 
+// Above, the SUBACK comes after the loan even without a hold. So this looks at the lenders.
+TEST_F(LostShard, its_lenders_confirm_no_route_that_the_borrower_lacks) {
+  cluster_.split(one_, other_);
+  pass(10);
+  TestClient& reader = client(one_, 0);
+  ASSERT_NO_FATAL_FAILURE(restart_third());
+  push_subscribe(reader, "a");
+  cluster_.mend();
+  cluster_.cut_off(third_, true);
+  pass(1);
+  ASSERT_TRUE(server(third_).outages().is_lost(ShardId(0)));
+  const auto borrowed = server(third_).shards().replica(ShardId(0)).applied();
+  for (std::size_t place = 0; place < kEdgePlace; ++place) {
+    if (place != one_ && place != other_ && place != third_) {
+      const auto& lender = server(place).shards().replica(ShardId(0));
+      EXPECT_GT(lender.routes_changed_at(), borrowed);
+      EXPECT_LE(lender.known_routes(), borrowed);
+    }
+  }
+}
+
 TEST_F(LostShard, a_node_with_old_routes_loads_the_outline_of_a_follower_before_it_borrows) {
   TestClient& reader = client(third_, 0);
   cluster_.cut_off(kEdgePlace, true);
