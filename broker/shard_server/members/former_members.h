@@ -17,7 +17,7 @@ namespace godwit::shard_server {
 
 class FormerMembers {
  public:
-  // So many states are followed at once. A further one waits until the oldest is done.
+  // So many states are followed at once. A further one takes the place of the newest.
   static constexpr std::size_t kRoundsMax = 8;
 
   explicit FormerMembers(Duration delay) : delay_(delay) {}
