@@ -47,6 +47,8 @@ class Port {
   virtual void ready() = 0;
   // Shows a problem that does not end the attempt in the log, and as the last error.
   virtual void warn(std::string_view text) = 0;
+  // Does the same for a file of the definition. No flood of warnings keeps this out of the log.
+  virtual void warn_of_file(std::string_view text) { warn(text); }
   // A trial only checks the target, beside the running connector. It must neither disturb that one
   // nor take or leave anything there. It has no messages, and `wait` returns false after `ready`.
   [[nodiscard]] virtual bool is_trial() const = 0;

@@ -61,7 +61,7 @@ class Cell:
 
     @property
     def tables_max(self):
-        """A configuration may have so many tables of the section. The log keeps a burst of 50 failed connectors."""
+        """A configuration may have so many tables of the section."""
         return {"connector": 45, "listener": 64, "tls": 64, "authenticator": 16}.get(self.section.partition(".")[0], 1)
 
     def table(self, port=None, neighbours=()):

@@ -165,6 +165,16 @@ class OddConnectors(OutboundTest):
             for said in (done.stderr, "\n".join(node.log())):
                 self.assertRegex(said, f"warn.*{re.escape(file)}.*UTF-16")
 
+    def test_warnings_about_files_do_not_crowd_each_other_out_of_the_log(self):
+        hook = self.enterContext(Webhook())
+        pairs = [(self.file_with(f"\n{SECRET}"), self.file_with(f"\n{SECRET}")) for _ in range(45)]
+        node = self.start_broker(flags=FLAGS, config="".join(
+            connector(f"hook{at}", "webhook", url=hook.url.replace("//", "//ann@"), out=["out"], password_file=password, secret_file=key)
+            for at, (password, key) in enumerate(pairs)))
+        node.wait_for_count("connector_ready", len(pairs))
+        said = "\n".join(one["error"] for one in node.events("connector_warning"))
+        self.assertEqual([file for pair in pairs for file in pair if file not in said], [])
+
     def test_postgresql_without_parameters_is_refused_in_a_file_and_in_the_store(self):
         host = f"{HOST}:{reserve_ports(1)[0]}"
         options = {"url": f"postgresql://godwit@{host}/iot", "statement": "call tick()"}

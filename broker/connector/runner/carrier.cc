@@ -112,6 +112,12 @@ void Carrier::warn(std::string_view text) {
   needs_.log.client_event(LogLevel::kWarn, "connector_warning", {{"error", error}});
 }
 
+void Carrier::warn_of_file(std::string_view text) {
+  const std::string error = connector::presentable(text);
+  needs_.board.note(error);
+  needs_.log.warn("connector_warning", {{"error", error}});
+}
+
 void Carrier::reject(const connector::Outgoing& message, std::string_view why) {
   // `why` may quote the payload, so only the letter has it.
   warn(message.sequence == 0 ? "the target rejects a message of QoS 0, which is dropped"

@@ -28,6 +28,7 @@ class Carrier final : private connector::Port {
   [[nodiscard]] const Clock& clock() const override { return needs_.node.clock; }
   void ready() override;
   void warn(std::string_view text) override;
+  void warn_of_file(std::string_view text) override;
   [[nodiscard]] bool is_trial() const override { return false; }
   [[nodiscard]] std::string_view cluster_name() const override { return needs_.node.cluster_name; }
   [[nodiscard]] std::string_view life() const override { return session_.life(); }

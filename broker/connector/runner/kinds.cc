@@ -30,7 +30,7 @@ Result<void, outbound::Fault> attempt(const connector::Definition& definition,
     return fail(outbound::Fault{credentials.error().front().sentence(), true});
   }
   for (const outbound::Flaw& doubt : credentials->doubts) {
-    port.warn(doubt.sentence());
+    port.warn_of_file(doubt.sentence());
   }
   if (takes_other_password) {
     credentials->password = credentials->other_password;
