@@ -83,7 +83,9 @@ void SubscribeFlow::subscribe(Connection& connection, const mqtt::Frame& frame) 
         suback_code(code, connection.version, request.options.qos));
   }
   const SessionSlot& slot = *connection.slot();
-  connection.waits_for_drain = subscribed.reply.holds_input;
+  if (subscribed.joins_group) {
+    needs_.replies.hold_for_fronts(connection);
+  }
   if (subscribed.to_commit.empty()) {
     needs_.replies.add(std::move(subscribed.reply));
   } else {
@@ -95,9 +97,7 @@ void SubscribeFlow::subscribe(Connection& connection, const mqtt::Frame& frame) 
 mqtt::ReasonCode SubscribeFlow::subscribe_one(SessionSlot& slot, const mqtt::FilterRequest& request,
                                               Subscribed& subscribed) {
   const bool is_shared = request.filter.is_shared();
-  // The client's next publish would overtake the route from the group's home on another thread.
-  subscribed.reply.holds_input |=
-      is_shared && needs_.settings.thread_count > 1 && !needs_.settings.shards.is_clustered;
+  subscribed.joins_group |= is_shared;
   if (is_shared && !needs_.settings.offers.shared_subscriptions) {
     return ReasonCode::kSharedSubscriptionsNotSupported;
   }

@@ -38,6 +38,7 @@ class SubscribeFlow {
     std::uint32_t identifier = 0;  // Subscription Identifier of the packet; 0: none.
     std::vector<records::Subscribe::One> to_commit;
     access::FilterBudget budget = {};
+    bool joins_group = false;
   };
 
   [[nodiscard]] mqtt::ReasonCode subscribe_one(SessionSlot& slot,

@@ -26,6 +26,16 @@ void SubscribeReplies::add(SubscribeReply reply, const SessionSlot& slot,
   }
 }
 
+void SubscribeReplies::hold_for_fronts(Connection& connection) {
+  if (needs_.settings.thread_count == 1) {
+    return;
+  }
+  connection.waits_for_drain = true;
+  needs_.mailroom.control_to_others(
+      [&] { return RouteBarrier{.from = needs_.settings.self, .barrier = next_barrier_}; });
+  held_.emplace(next_barrier_++, Held{connection.id, needs_.settings.thread_count - 1U});
+}
+
 void SubscribeReplies::committed(std::uint64_t barrier) {
   const auto found = waiting_.find(barrier);
   if (found == waiting_.end()) {
@@ -96,6 +106,11 @@ void SubscribeReplies::confirm_routes(Waiting waiting) {
 }
 
 void SubscribeReplies::route_confirmed(std::uint64_t barrier) {
+  if (const auto held = held_.find(barrier);
+      held != held_.end() && --held->second.confirmations == 0) {
+    needs_.wire.resume_after_shards(needs_.connections.find(held->second.connection));
+    held_.erase(held);
+  }
   const auto found = waiting_.find(barrier);
   if (found == waiting_.end() || --found->second.confirmations != 0) {
     return;
@@ -107,9 +122,6 @@ void SubscribeReplies::route_confirmed(std::uint64_t barrier) {
 
 void SubscribeReplies::finish(const Waiting& waiting) {
   Connection* connection = needs_.connections.find(waiting.connection);
-  if (waiting.holds_input) {
-    needs_.wire.resume_after_shards(connection);
-  }
   if (waiting.way.is_any() && connection != nullptr && connection->is<Open>()) {
     needs_.subscriptions.confirm(*connection->slot(), waiting.way);
     connection->slot()->in_shard->changes_way = false;

@@ -29,7 +29,6 @@ struct SubscribeReply {
   std::vector<std::uint64_t> stored_groups;     // Groups that shards must store before the SUBACK.
   std::vector<ClientEvents::Filter> announced;  // The client event names these filters.
   WayChange way = {};
-  bool holds_input = false;  // Nothing more is read from the client before the reply.
 };
 
 class SubscribeReplies {
@@ -54,6 +53,9 @@ class SubscribeReplies {
   void add(SubscribeReply reply) { confirm_routes({std::move(reply)}); }
   // Sends the command to the session's shard. The reply waits for the commit as well.
   void add(SubscribeReply reply, const SessionSlot& slot, records::Command command);
+  // Reads nothing from the client until the other fronts have answered this one's mail. Its next
+  // publish would otherwise overtake the route from the home of a group that it has just joined.
+  void hold_for_fronts(Connection& connection);
 
   // These two functions handle the reply of the session's shard: the request is committed, or
   // refused.
@@ -70,6 +72,10 @@ class SubscribeReplies {
     bool is_asked = false;            // True if a request went to the session's shard.
     std::uint32_t confirmations = 0;  // Number of confirmations that are still missing.
   };
+  struct Held {
+    ConnectionId connection;
+    std::uint32_t confirmations = 0;
+  };
 
   // Calls `finish` when all other fronts know the routes.
   void confirm_routes(Waiting waiting);
@@ -77,6 +83,7 @@ class SubscribeReplies {
 
   Needs needs_;
   std::unordered_map<std::uint64_t, Waiting> waiting_;  // By barrier.
+  std::unordered_map<std::uint64_t, Held> held_;        // Likewise.
   std::uint64_t next_barrier_ = 1;
 };
 
