@@ -101,9 +101,8 @@ bool HeldInput::holds(ChunkTaken taken, PayloadRefs refs, Instant now) {
 records::PeerBatch HeldInput::take_leases_of(NodeId from) {
   auto& last =
       std::get<records::PeerBatch>(lines_.at({from, Transfers::Need::kPeerBatch}).back().input);
-  const std::vector<records::Lease> leases = last.leases;
-  records::PeerBatch urgent = take_leases(last);
-  urgent.leases = last.leases = leases;
+  records::PeerBatch urgent = take_unordered(last);
+  urgent.leases = last.leases;
   urgent.from = last.from;
   return urgent;
 }

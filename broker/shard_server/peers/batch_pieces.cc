@@ -120,15 +120,19 @@ void cut(PeerBatch peer_batch, std::size_t bytes_max, std::deque<PeerBatch>& pie
   pieces.push_back(std::move(peer_batch));
 }
 
+PeerBatch take_unordered(PeerBatch& draft) {
+  return {.lease_request = std::exchange(draft.lease_request, 0),
+          .lease_length = std::exchange(draft.lease_length, {}),
+          .lease_fresh_length = std::exchange(draft.lease_fresh_length, {}),
+          .statuses = std::exchange(draft.statuses, {}),
+          .witness_query = std::exchange(draft.witness_query, {}),
+          .witness_reply = std::exchange(draft.witness_reply, {}),
+          .outage_query = std::exchange(draft.outage_query, {}),
+          .outage_reports = std::exchange(draft.outage_reports, {})};
+}
+
 PeerBatch take_leases(PeerBatch& draft) {
-  PeerBatch urgent{.lease_request = std::exchange(draft.lease_request, 0),
-                   .lease_length = std::exchange(draft.lease_length, {}),
-                   .lease_fresh_length = std::exchange(draft.lease_fresh_length, {}),
-                   .statuses = std::exchange(draft.statuses, {}),
-                   .witness_query = std::exchange(draft.witness_query, {}),
-                   .witness_reply = std::exchange(draft.witness_reply, {}),
-                   .outage_query = std::exchange(draft.outage_query, {}),
-                   .outage_reports = std::exchange(draft.outage_reports, {})};
+  PeerBatch urgent = take_unordered(draft);
   const bool all_prolong = draft.attach_replies.empty() &&
                            std::ranges::none_of(draft.leases, [](const records::Lease& lease) {
                              return lease.attachment == records::Attachment();

@@ -25,5 +25,7 @@ void cut(records::PeerBatch peer_batch, std::size_t bytes_max,
 // them. But only a lease that extends an attachment may overtake: a stale Opened may follow the end
 // of an attachment, and the reader refuses that Opened only while it has no lease (P-7).
 [[nodiscard]] records::PeerBatch take_leases(records::PeerBatch& draft);
+// Does the same, but leaves the leases.
+[[nodiscard]] records::PeerBatch take_unordered(records::PeerBatch& draft);
 
 }  // namespace godwit::shard_server
