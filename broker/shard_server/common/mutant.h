@@ -121,6 +121,7 @@ enum class Mutant : std::uint32_t {
   kLeasesWaitForPayloads = 731,  // A renewal waits behind a large payload.
   kRevokesBeforeSync = 732,      // A witness that restarts may have forgotten a revocation.
   kWitnessForgets = 733,         // A witness that restarts vouches for nobody.
+  kWillOvertakesExchange = 736,  // A will does not wait for its client's messages at QoS 2.
 };
 
 }  // namespace godwit::shard_server

@@ -101,6 +101,7 @@ class Leadership {
   [[nodiscard]] Registrar& registrar() { return registrar_; }
   [[nodiscard]] EntryTimes& entry_times() { return entry_times_; }
   [[nodiscard]] Replies& replies() { return replies_; }
+  [[nodiscard]] std::vector<shard::WillDue>& held_wills() { return held_wills_; }
   [[nodiscard]] const Proposals& proposals() const { return proposals_; }
 
  private:
@@ -133,6 +134,7 @@ class Leadership {
   std::uint64_t parked_taken_ = 0;    // All had arrived at this value of ParkedTable::raises.
   bool knows_clients_;
   std::vector<Early> early_;  // Opens that arrived before this leader knew the clients.
+  std::vector<shard::WillDue> held_wills_;  // These wait for messages of their clients (P-24).
   AttachedProcesses processes_;
   GrantedLeases granted_leases_;
   RefusedPublishers refused_publishers_;

@@ -308,6 +308,7 @@ void ShardServer::end_turn() {
     const Instant now = shards_.now();
     witnesses_.look(now);
     outages_.look(now);
+    proposer_.set_has_lost_shard(outages_.has_lost_shard());
     full_shards_.look(now);
     leases_.keep(now);
     balancer_.look(now);

@@ -127,6 +127,7 @@ class ShardServer {
   [[nodiscard]] const Probe& probe() const { return probe_; }
   // Returns the status of all nodes, as far as it is known here.
   [[nodiscard]] const Gossip& gossip() const { return peers_.gossip(); }
+  [[nodiscard]] const Leases& leases() const { return leases_.held(); }
 
  private:
   const Duration heartbeat_interval_;

@@ -1,5 +1,6 @@
 #include "broker/shard_server/server/leading/performer.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "broker/shard_server/common/mutant.h"
@@ -14,6 +15,20 @@ namespace {
 bool ends_exchange(const shard::Event& event) {
   return std::holds_alternative<shard::Qos2Received>(event) ||
          std::holds_alternative<shard::Qos2Completed>(event);
+}
+
+// P-24: the will would overtake such a message if only one of the two has RETAIN.
+bool follows_exchange(shard::Shard& shard, const records::DueWillRow& will) {
+  const shard::DurableSession* session = shard.sessions().find(will.session);
+  if (session == nullptr || session->row.ended ||
+      std::ranges::none_of(session->received_qos2,
+                           [](const auto& one) { return one.second.waiting > 0; })) {
+    return false;
+  }
+  BigEndianReader reader(as_bytes(will.message));
+  const auto message = records::take_record(reader);
+  return message && message->qos == mqtt::Qos::kExactlyOnce &&
+         !planted(Mutant::kWillOvertakesExchange);
 }
 
 }  // namespace
@@ -117,6 +132,10 @@ struct Performer::Handlers {
     if (will == nullptr || performer.holds_.all) {
       return;
     }
+    if (performer.holds_.behind_exchanges && follows_exchange(shard, *will)) {
+      leadership.held_wills().push_back(due);
+      return;
+    }
     using enum records::LetterFlow;
     const auto flow = records::is_dead_letter(*will) ? performer.holds_.letters : kPublish;
     if (flow != kWait || planted(Mutant::kLettersNeverWait)) {
@@ -133,6 +152,11 @@ struct Performer::Handlers {
 
 void Performer::perform(LocalShard& local, const shard::Effects& effects) {
   const Handlers handlers{*this, local};
+  for (const shard::WillDue& due : std::exchange(local.leadership->held_wills(), {})) {
+    if (handlers.shard.wills().to_publish(due.will, handlers.shard.time()) != nullptr) {
+      handlers(due);
+    }
+  }
   for (const shard::Event& event : effects.events) {
     if (!ends_exchange(event)) {
       std::visit(handlers, event);
@@ -148,6 +172,9 @@ void Performer::perform(LocalShard& local, const shard::Effects& effects) {
 }
 
 void Performer::resend_wills(LocalShard& local, bool only_letters) {
+  if (!only_letters) {
+    local.leadership->held_wills().clear();
+  }
   for (const shard::WillDue& due : local.replica->shard().wills().due()) {
     if (!only_letters || due.session == records::SessionNumber()) {
       Handlers{*this, local}(due);

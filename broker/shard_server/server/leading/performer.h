@@ -24,6 +24,7 @@ class Performer {
   // Holds says which due wills are kept from the fronts.
   struct Holds {
     bool all = false;
+    bool behind_exchanges = false;  // Those at QoS 2 whose client has such a message under way.
     records::LetterFlow letters = records::LetterFlow::kPublish;
   };
   [[nodiscard]] Holds& holds() { return holds_; }

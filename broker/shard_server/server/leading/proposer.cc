@@ -24,6 +24,12 @@ void Proposer::set_letter_flow(records::LetterFlow flow) {
   }
 }
 
+void Proposer::set_has_lost_shard(bool has_lost) {
+  if (std::exchange(performer_.holds().behind_exchanges, !has_lost) && has_lost) {
+    release_wills(/*only_letters=*/false);
+  }
+}
+
 void Proposer::release_wills(bool only_letters) {
   for (LocalShard& local : shards_) {
     if (local.leadership) {

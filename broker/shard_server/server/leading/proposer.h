@@ -27,6 +27,8 @@ class Proposer {
   void set_policy(const access::Policy& policy);
   void set_has_room(bool has_room) { rules_.has_room = has_room; }
   void set_letter_flow(records::LetterFlow flow);
+  // In a cluster, a will waits for its client's exchanges, unless they may wait for a lost shard.
+  void set_has_lost_shard(bool has_lost);
   [[nodiscard]] LateReceivers& late_receivers() { return rules_.late_receivers; }
   // Notes that a node has connected, and whether its version understands a leader's verdicts.
   void met(NodeId node, bool knows_verdicts);

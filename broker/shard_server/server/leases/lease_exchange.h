@@ -33,6 +33,7 @@ class LeaseExchange {
   void tell_fronts();
   [[nodiscard]] Instant next_deadline() const;
   [[nodiscard]] Leases& held() { return held_; }
+  [[nodiscard]] const Leases& held() const { return held_; }
   // Returns whether clients of this node can have sessions in every shard that is not down.
   [[nodiscard]] bool is_ready() const { return is_ready_; }
   [[nodiscard]] bool is_fresh(ShardId shard, Instant now) const {

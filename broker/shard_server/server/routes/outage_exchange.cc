@@ -36,6 +36,7 @@ void OutageExchange::look(Instant now) {
   if (!self.has(membership::Feature::kLostShards)) {
     return;
   }
+  has_lost_shard_ = false;
   records::OutageQuery query;
   for (const KnownShard& known : std::as_const(needs_.shards).known()) {
     const ShardId shard = known.id();
@@ -50,6 +51,7 @@ void OutageExchange::look(Instant now) {
       query.lacking.push_back(shard);
     }
     if (Outage& outage = outages_[shard]; is_lost(shard)) {
+      has_lost_shard_ = true;
       skip_clean_sessions(known, outage, now);
       park_messages(shard);
     }

@@ -43,6 +43,7 @@ class OutageExchange {
     return needs_.held.state(shard).is_excluded;
   }
   [[nodiscard]] bool is_lost(ShardId shard) const { return is_agreed(shard, 0); }
+  [[nodiscard]] bool has_lost_shard() const { return has_lost_shard_; }
 
  private:
   struct Outage {
@@ -66,6 +67,7 @@ class OutageExchange {
 
   Needs needs_;
   bool may_lend_ = false;
+  bool has_lost_shard_ = false;  // As of the last look.
   Instant asked_for_loan_ = Instant::min();
   std::map<ShardId, Outage> outages_;  // These shards give no lease.
   std::map<ShardId, Instant> holds_;   // See FrontRoutes::hold_at.
