@@ -1,6 +1,7 @@
 #include "tests/sim/cluster/invariants/processes.h"
 
 #include <algorithm>
+#include <bit>
 
 #include "tests/testkit/server_cluster.h"
 
@@ -23,6 +24,13 @@ std::string look_at_remains(const shard_server::Disk& disk) {
     }
   }
   return {};
+}
+
+// An outline whose loads break off for longer than any lease gives its former routes up.
+bool relies_on_routes(const Machine& machine, ShardId shard) {
+  const auto& known = machine.shards().known().at(shard);
+  return !known.follows_outline() || known.outline().is_whole() ||
+         machine.server().leases().may_skip(shard, machine.shards().now());
 }
 
 }  // namespace
@@ -61,8 +69,9 @@ std::string ProcessInvariants::look(const Machine& machine) {
   if (is_edge(self.node) && edges_.emplace(self.node, self.process).first->second != self.process) {
     return fmt::format("two processes have had the id {}", self.node.value());
   }
-  const bool knows_route = routes_for(machine, "lasting") != 0;
-  if (std::exchange(seen.knows_route, knows_route) && !knows_route) {
+  if (const Bits routes = routes_for(machine, "lasting"); routes != 0) {
+    seen.route_to = ShardId(static_cast<std::uint16_t>(std::countr_zero(routes)));
+  } else if (seen.route_to && relies_on_routes(machine, *seen.route_to)) {
     return "its fronts have lost a route";
   }
   return machine.takes_part() ? look_at_level(machine) + look_at_spread(machine) : "";

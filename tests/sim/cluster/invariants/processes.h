@@ -34,7 +34,7 @@ class ProcessInvariants {
   struct Seen {
     std::map<NodeId, std::uint64_t> gossip;
     std::uint64_t version = 0;
-    bool knows_route = false;
+    std::optional<ShardId> route_to = {};
     bool is_ready = false;
     bool is_new_and_full = false;
   };
