@@ -155,7 +155,7 @@ Condition Membership::condition_of(raft::GroupId group, const LocalReplica& repl
   }
   // A new replica that has to vote is whole only when it does. One that was whole stays so.
   const LocalReplica& before = facts_.replicas.at(group.value());
-  const bool awaits_first_vote = replica.condition == Condition::kFollows &&
+  const bool awaits_first_vote = replica.condition == Condition::kFollows && !replica.is_down &&
                                  record_.state->placement[group.value()].is_voter(replica.id) &&
                                  (before.id != replica.id || !is_whole(before.condition));
   return awaits_first_vote ? Condition::kLearns : replica.condition;

@@ -50,6 +50,7 @@ struct LocalReplica {
   Condition condition = Condition::kMissing;
   bool lags = false;       // See Report::lagging.
   bool is_settled = true;  // See Report::unsettled.
+  bool is_down = false;    // The node serves without the group, which can give no vote at present.
 };
 
 // LocalFacts is what the owner knows of this node. Report explains the fields.

@@ -238,8 +238,11 @@ membership::LocalReplica MembershipDriver::local_replica(raft::GroupId group) co
     // A change for an earlier placement is in force as soon as it is in the log, and needs its
     // voters even if the placement has gone back to the applied ones.
     const bool is_settled = is_placed(applied) && is_placed(running->raft.configuration());
+    const bool is_down =
+        group != kMetaGroup &&
+        std::as_const(needs_.shards).known().at(shard_of(group)).client().is_down();
     return {running->replica, votes ? Condition::kVotes : Condition::kFollows, lags(*running),
-            is_settled};
+            is_settled, is_down};
   }
   return {running->replica,
           needs_.storage.incoming().is_arriving(group) ? Condition::kReceives : Condition::kLearns};
