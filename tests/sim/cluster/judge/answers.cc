@@ -31,7 +31,7 @@ bool has_cause_to_refuse(const History& history, const Message& message, const A
     needed |= has_route ? bit(history.shard_of(session.name())) : 0;
   }
   // Three nodes get witnesses too, when a replaced one is still attached.
-  return (history.plan.room > 3 || history.members_changed > history.ordered_since) &&
+  return (history.plan.room > 3 || history.members_changed.back() > history.ordered_since) &&
          history.feels(Trouble::kNoLeader, period, bit(attempt.connection->place), needed);
 }
 

@@ -187,10 +187,10 @@ struct History {
   Instant now = kBegin;
   Instant last_stamp = kBegin;
   bool was_alone = false;
-  Instant ordered_since = kNever;    // From then on the nodes are a cluster at level 3 or higher.
-  Instant level_4_since = kNever;    // Likewise.
-  Instant members_changed = kBegin;  // The time of the newest state of members and placement.
-  Instant rested = kNever;           // No earlier fault excuses anything afterwards.
+  Instant ordered_since = kNever;  // From then on the nodes are a cluster at level 3 or higher.
+  Instant level_4_since = kNever;  // Likewise.
+  std::vector<Instant> members_changed = {kBegin};  // The times of the states of the members.
+  Instant rested = kNever;                          // No earlier fault excuses anything afterwards.
   Instant limits_lifted = kNever;
   Instant healed = kNever;  // Nothing is published afterwards.
   std::deque<Trouble> troubles = {};

@@ -100,23 +100,27 @@ class Outage {
   }
 
   [[nodiscard]] bool may_lack_witnesses() const {
+    const auto stays = [&](const Trouble& one) {
+      return one.period.until == kNever && (one.places & ~places_) != 0;
+    };
     Period loss{kNever, kBegin};  // The faults that stay have begun in this time.
     for (const Trouble& one : history_.troubles) {
-      if ((one.kind & Trouble::kFault) != 0 && one.period.until == kNever &&
-          (one.places & ~places_) != 0) {
+      if ((one.kind & Trouble::kFault) != 0 && stays(one)) {
         loss = {std::min(loss.from, one.period.from), std::max(loss.until, one.period.from)};
       }
     }
     const auto is_further = [&](const Trouble& one) {
-      const bool stays = one.period.until == kNever && (one.places & ~places_) != 0;
-      return (one.kind & Trouble::kFault) != 0 && (one.places & places_) != 0 && !stays &&
+      return (one.kind & Trouble::kFault) != 0 && (one.places & places_) != 0 && !stays(one) &&
              one.period.meets({loss.until - kAftermath, loss.until + kTransit});
     };
     const auto has_run_throughout = [&](const Machine& one) {
       return (places_ & bit(one.place)) != 0 &&
              !history_.has(Trouble::kEnd, {loss.until}, bit(one.place));
     };
-    return history_.members_changed + kAppointment > loss.from ||
+    const auto is_just_before = [&](Instant change) {
+      return change + kAppointment > loss.from && change < loss.until + kTransit;
+    };
+    return std::ranges::any_of(history_.members_changed, is_just_before) ||
            std::ranges::any_of(history_.troubles, is_further) ||
            std::ranges::none_of(stage_.brokers, has_run_throughout);
   }

@@ -41,7 +41,7 @@ void Stage::tick() {
   note(history.level_4_since, membership::Feature::kCutoffs);
   if (const auto* state = members.newest();
       state != nullptr && std::exchange(version_, state->version) != state->version) {
-    history.members_changed = history.now;
+    history.members_changed.push_back(history.now);
   }
   if (trace.readable()) {
     say_leaders();
