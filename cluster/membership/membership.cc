@@ -155,7 +155,9 @@ Condition Membership::condition_of(raft::GroupId group, const LocalReplica& repl
   }
   // A new replica that has to vote is whole only when it does. One that was whole stays so.
   const LocalReplica& before = facts_.replicas.at(group.value());
-  const bool awaits_first_vote = replica.condition == Condition::kFollows && !replica.is_down &&
+  // A process does not know what was whole before its start, and must not wait for a lost shard.
+  const bool may_have_followed = replica.is_down && record_.state->nodes.size() > kVoters;
+  const bool awaits_first_vote = replica.condition == Condition::kFollows && !may_have_followed &&
                                  record_.state->placement[group.value()].is_voter(replica.id) &&
                                  (before.id != replica.id || !is_whole(before.condition));
   return awaits_first_vote ? Condition::kLearns : replica.condition;
