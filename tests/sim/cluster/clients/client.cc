@@ -120,9 +120,14 @@ void SimClient::end_connection() {
     session_->ended = connection_->ended;
   }
   requests_.clear();
-  // A broker that closes a connection reads its last bytes without looking at them.
+  // A broker that closes a connection reads its last bytes without looking at them. That is how it
+  // refuses a publish of 3.x, whose client may leave before it notices.
+  const bool may_be_closed =
+      connection_->is_closed_by_broker ||
+      (line_.has("v3") && !in_flight_.empty() &&
+       history_.has(Trouble::kRefusal, {history_.now - kTransit}, bit(connection_->place)));
   for (Message* message : std::exchange(at_most_once_, {})) {
-    if (connection_->is_closed_by_broker && message->completed > history_.now - kTransit) {
+    if (may_be_closed && message->completed > history_.now - kTransit) {
       message->completed = kNever;
     }
   }

@@ -47,9 +47,10 @@ Bits routes_for(const Machine& machine, std::string_view topic) {
 }
 
 std::string ProcessInvariants::look_at_start(const Machine& machine) {
-  seen_.at(machine.place) = {.is_new_and_full = machine.full > 0 && members_.newest() != nullptr &&
-                                                members_.newest()->is_spread() &&
-                                                members_.member_at(machine.place) == nullptr};
+  seen_.at(machine.place) = {.is_new_and_full =
+                                 machine.full > 0 && !progress_.contains(machine.disk.id()) &&
+                                 members_.newest() != nullptr && members_.newest()->is_spread() &&
+                                 members_.member_at(machine.place) == nullptr};
   const auto had = progress_.find(machine.disk.id());
   if (had == progress_.end() || machine.disk.may_be_damaged) {
     return {};

@@ -34,7 +34,9 @@ class Outage {
     if (stage_.outcome.excuses(Excuse::kNoMajority, lost_ != 0 && !may_serve)) {
       return;
     }
-    if (lost_ != 0 && !stage_.await(kServiceMax / 2, [&] { return look_at_nodes(); }).empty() &&
+    if (lost_ != 0 &&
+        !stage_.await(kServiceMax / 2, [&] { return look_at_nodes() + look_at_routes(); })
+             .empty() &&
         (stage_.outcome.excuses(Excuse::kFurtherFault, may_lack_witnesses()) ||
          stage_.outcome.excuses(Excuse::kReplicasBehind, are_replicas_behind()))) {
       return;
@@ -192,6 +194,19 @@ class Outage {
     for (const Machine& one : stage_.brokers) {
       if ((places_ & bit(one.place)) != 0 && !one.is_ready()) {
         return fmt::format("node {} is not ready", one.place);
+      }
+    }
+    return {};
+  }
+
+  // After an earlier outage, a node stays ready for a minute although it lacks witnesses.
+  std::string look_at_routes() {
+    for (const Machine& one : stage_.brokers) {
+      for (std::uint16_t shard = 0; shard < history_.plan.shards; ++shard) {
+        if ((places_ & bit(one.place)) != 0 && one.runs() && (lost_ & bit(shard)) != 0 &&
+            !one.server().leases().may_skip(ShardId(shard), one.shards().now())) {
+          return fmt::format("node {} cannot leave shard {} out", one.place, shard);
+        }
       }
     }
     return {};
