@@ -161,6 +161,13 @@ bool RetainedBarriers::have_arrived(std::vector<Promised>& promised) {
 
 void RetainedBarriers::look_at_outboxes() {
   std::erase_if(behind_outboxes_, [&](BehindOutboxes& one) {
+    const auto is_stuck = [&](const Promised& what) {
+      return std::as_const(shards_).known().at(what.from).client().is_down();
+    };
+    if (std::ranges::any_of(one.promised, is_stuck)) {
+      reads_.wait({one.reader.barrier});  // It begins anew, and notes which shards it misses.
+      return true;
+    }
     if (have_arrived(one.promised)) {
       reads_.wait(one.reader);
     }
