@@ -152,8 +152,12 @@ void OutageExchange::hear(NodeId from, const records::OutageReport& report, Inst
   }
   KnownShard& known = needs_.shards.known().at(report.shard);
   if (report.loan > Duration()) {
-    outage.needed =
-        std::min(outage.needed, raft::LogIndex(std::max<std::uint64_t>(report.routes, 1)));
+    // The lender that has asked for less may have gone.
+    if (const raft::LogIndex needed(std::max<std::uint64_t>(report.routes, 1));
+        needed <= outage.needed || report.query >= outage.needed_at + kOutageQueriesMax) {
+      outage.needed = needed;
+      outage.needed_at = report.query;
+    }
     if (has_routes(report.shard) &&
         (known.applied().value() >= report.routes || planted(Mutant::kBorrowsWithOldRoutes))) {
       rare_branch<"a node borrows the right to rely on routes">();

@@ -51,7 +51,8 @@ class OutageExchange {
     raft::LogIndex cut_at;                    // The connections up to this entry are cut off.
     std::uint64_t cut_before = UINT64_MAX;    // This query was the first after that.
     Instant outline_asked = Instant::min();
-    raft::LogIndex needed{UINT64_MAX};  // The lowest entry that a lender has named.
+    raft::LogIndex needed{UINT64_MAX};  // The lowest entry that a lender has named lately.
+    std::uint64_t needed_at = 0;        // It was named in reply to this query.
   };
 
   void answer(NodeId node, const records::OutageQuery& query, Instant now);
