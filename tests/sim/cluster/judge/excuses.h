@@ -41,6 +41,8 @@ enum class Excuse : std::uint8_t {
   kReplicasBehind,
   kRetainedInFlight,
   kLostForOthers,
+  kThreeWitnesses,
+  kWitnessesAway,
 };
 
 struct Quotation {
@@ -99,6 +101,9 @@ inline constexpr auto kExcuses = std::to_array<Quotation>({
      "gets its PUBCOMP when the shard returns, and may hold up that client until then"},
     {Excuse::kLostForOthers, "clustering.md",
      "Its clients are disconnected then, also at nodes that still reach it."},
+    {Excuse::kThreeWitnesses, "clustering.md", "there are only three witnesses, and all must run"},
+    {Excuse::kWitnessesAway, "clustering.md",
+     "A node that was removed seconds before counts among them if a survivor restarts"},
 });
 
 }  // namespace godwit::cluster_sim

@@ -27,6 +27,7 @@ class Losses {
     std::vector<std::pair<const Session*, const Message*>> missing;
     for (const Session& session : history_.sessions) {
       const std::set<const Message*> got = live_in(session.arrivals);
+      delivered_.insert(got.begin(), got.end());
       for (const Message& message : history_.messages) {
         if (!got.contains(&message) && !message.removes && message.topic != kSharedTopic &&
             session.cover(message, {message.sent()}).possible != 0) {
@@ -127,12 +128,17 @@ class Losses {
   }
 
   bool may_miss_stored(const Session& session, const Message& message, Period period) {
-    if (is_lost_with_its_process(message, period) ||
-        outcome_.excuses(
-            Excuse::kWillWithoutRoom,
-            message.is_will && history_.feels(Trouble::kFullDisk, period) &&
-                has_refusing_receiver(message) &&
-                (!counted_wills_.insert(&message).second || take_count("queue_full")))) {
+    // A will takes its count only if nothing else explains it.
+    return may_miss_accepted(session, message, period) ||
+           outcome_.excuses(
+               Excuse::kWillWithoutRoom,
+               message.is_will && history_.feels(Trouble::kFullDisk, period) &&
+                   has_refusing_receiver(message) && !delivered_.contains(&message) &&
+                   (!counted_wills_.insert(&message).second || take_count("queue_full")));
+  }
+
+  bool may_miss_accepted(const Session& session, const Message& message, Period period) {
+    if (is_lost_with_its_process(message, period)) {
       return true;
     }
     if (session.client->has("letters") && session.ended == kNever && reads_letters(message)) {
@@ -253,6 +259,7 @@ class Losses {
 
   const History& history_;
   Outcome& outcome_;
+  std::set<const Message*> delivered_;      // Some session has got these.
   std::set<const Message*> counted_wills_;  // A will without room counts once for all subscribers.
   std::map<std::string, std::size_t> unused_counts_ = history_.dropped;
 };

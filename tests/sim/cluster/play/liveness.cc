@@ -38,7 +38,11 @@ class Outage {
         !stage_.await(kServiceMax / 2, [&] { return look_at_nodes() + look_at_routes(); })
              .empty() &&
         (stage_.outcome.excuses(Excuse::kFurtherFault, may_lack_witnesses()) ||
+         stage_.outcome.excuses(Excuse::kThreeWitnesses, has_three_witnesses()) ||
          stage_.outcome.excuses(Excuse::kReplicasBehind, are_replicas_behind()))) {
+      return;
+    }
+    if (stage_.outcome.excuses(Excuse::kWitnessesAway, awaits_former_witness())) {
       return;
     }
     ++stage_.outcome.counts[lost_ == 0 ? "judged lasting faults" : "judged lost shards"];
@@ -87,17 +91,19 @@ class Outage {
     }
   }
 
+  [[nodiscard]] bool is_away(NodeId node) const {
+    return std::ranges::none_of(stage_.brokers, [&](const Machine& one) {
+      return (places_ & bit(one.place)) != 0 && one.takes_part() && one.record().node == node;
+    });
+  }
+
   // During a change, the voters of both halves count.
   [[nodiscard]] bool may_lack_majority(const raft::Configuration& configuration) const {
     const bool has_five =
         configuration.voters().size() >= membership::kMostVoters &&
         (!configuration.joint() || configuration.outgoing().size() >= membership::kMostVoters);
     return std::ranges::count_if(configuration.members(), [&](const raft::Member& member) {
-             return configuration.is_voter(member.replica) &&
-                    std::ranges::none_of(stage_.brokers, [&](const Machine& one) {
-                      return (places_ & bit(one.place)) != 0 && one.takes_part() &&
-                             one.record().node == member.node;
-                    });
+             return configuration.is_voter(member.replica) && is_away(member.node);
            }) > (has_five ? 2 : 1);
   }
 
@@ -125,6 +131,32 @@ class Outage {
     return std::ranges::any_of(history_.members_changed, is_just_before) ||
            std::ranges::any_of(history_.troubles, is_further) ||
            std::ranges::none_of(stage_.brokers, has_run_throughout);
+  }
+
+  [[nodiscard]] bool has_three_witnesses() const {
+    const membership::State& state = *stage_.members.newest();
+    return history_.plan.line.has("zones") && state.is_spread() &&
+           state.nodes.size() > membership::kMostVoters &&
+           state.placement.front().voters().size() == membership::kVoters;
+  }
+
+  // A new process cannot know that the nodes which are away had heard of a removal.
+  [[nodiscard]] bool awaits_former_witness() const {
+    const auto is_former = [&](NodeId node) { return stage_.members.newest()->is_former(node); };
+    for (std::uint16_t shard = 0; shard < history_.plan.shards; ++shard) {
+      const Machine* leader = stage_.brokers.leader_of(shard_server::group_of(ShardId(shard)));
+      if (leader == nullptr ||
+          !history_.has(Trouble::kEnd, {began_ - kAftermath}, bit(leader->place))) {
+        continue;
+      }
+      const auto& witnesses =
+          leader->server().shards().replica(ShardId(shard)).shard().lanes().witnesses();
+      if (std::ranges::any_of(witnesses, is_former) &&
+          std::ranges::count_if(witnesses, [&](NodeId node) { return is_away(node); }) > 2) {
+        return true;
+      }
+    }
+    return false;
   }
 
   // A replica that has lost its power may have applied less than the outlines of other nodes have.
