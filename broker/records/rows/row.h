@@ -148,6 +148,8 @@ struct SessionRow {
   bool session_present = false;
   // The queue was full. Shared groups give the session no messages until the queue is empty.
   bool is_crowded = false;
+  // The session ends with its first connection, and its routes say so (P-31).
+  bool has_clean_routes = false;
   std::vector<LiveTopic> live_topics;
   std::uint64_t retained_taken = 0;  // The last RetainedBatch::number on this connection.
   // Messages that a shared group has set aside before this sequence are to be offered again.
@@ -166,8 +168,6 @@ struct SessionRow {
   std::uint64_t rejected = 0;
   std::uint64_t requeued = 0;
   Login login = {};
-  // The session ends with its first connection, and its routes say so (P-31).
-  bool has_clean_routes = false;
   friend bool operator==(const SessionRow&, const SessionRow&) = default;
 };
 

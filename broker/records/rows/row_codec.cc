@@ -273,10 +273,10 @@ Result<SessionRow, RecordError> decode_session(ByteView bytes) {
       .ended = from->ended(),
       .session_present = from->session_present(),
       .is_crowded = from->is_crowded(),
+      .has_clean_routes = from->has_clean_routes(),
       .live_topics = {},
       .retained_taken = from->retained_taken(),
-      .asked_before = QueueSequence(from->asked_before()),
-      .has_clean_routes = from->has_clean_routes()};
+      .asked_before = QueueSequence(from->asked_before())};
   for (pb::Former& former : *from->mutable_formers()) {
     row.formers.push_back({.epoch = Epoch(former.epoch()),
                            .attachment = Attachment(former.attachment()),

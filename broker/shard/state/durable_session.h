@@ -3,6 +3,7 @@
 // The shard's Sessions object owns it and uses it on the shard's thread.
 #pragma once
 
+#include <algorithm>
 #include <functional>
 #include <map>
 #include <memory>
@@ -96,12 +97,17 @@ struct DurableSession {
   [[nodiscard]] bool is_connector() const {
     return row.is_counted && row.user_name == mqtt::kConnectorUser;
   }
+  // Returns whether the client's QoS 2 message with this id, or any, is still on its way.
+  [[nodiscard]] bool has_under_way(mqtt::PacketId id = mqtt::kNoPacketId) const {
+    const auto [first, end] = id == mqtt::kNoPacketId
+                                  ? std::pair(received_qos2.begin(), received_qos2.end())
+                                  : received_qos2.equal_range(id);
+    return std::any_of(first, end, [](const auto& one) { return one.second.waiting > 0; });
+  }
   // The session of an HTTP key never gets to its PUBCOMP. So its PUBREC waits until the message has
   // reached all destinations, or the sender's next message could overtake it (ADR 0035).
   [[nodiscard]] bool withholds_pubrec(mqtt::PacketId id) const {
-    const auto found =
-        mqtt::is_of_http_key(row.client_id) ? received_qos2.find(id) : received_qos2.end();
-    return found != received_qos2.end() && found->second.waiting > 0;
+    return mqtt::is_of_http_key(row.client_id) && has_under_way(id);
   }
   // A group outlives its clean members, so their routes stay plain.
   [[nodiscard]] TenantId tenant_of_route(std::string_view filter) const {

@@ -99,11 +99,7 @@ void Replies::abandon(Answers& answers) const {
 bool Replies::is_under_way(const Goal::Arrival& arrival) const {
   if (const shard::DurableSession* session = replica_.shard().sessions().find(arrival.session);
       session != nullptr && !session->row.ended) {
-    const auto& all = session->received_qos2;
-    const auto [first, end] = arrival.packet_id == mqtt::kNoPacketId
-                                  ? std::pair(all.begin(), all.end())
-                                  : all.equal_range(arrival.packet_id);
-    return std::any_of(first, end, [](const auto& one) { return one.second.waiting > 0; });
+    return session->has_under_way(arrival.packet_id);
   }
   return std::ranges::any_of(arrival.last, [&](const records::OutboxDone& last) {
     const auto taken = taken_.find(last.destination);

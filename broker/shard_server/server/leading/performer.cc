@@ -20,9 +20,7 @@ bool ends_exchange(const shard::Event& event) {
 // P-24: the will would overtake such a message if only one of the two has RETAIN.
 bool follows_exchange(shard::Shard& shard, const records::DueWillRow& will) {
   const shard::DurableSession* session = shard.sessions().find(will.session);
-  if (session == nullptr || session->row.ended ||
-      std::ranges::none_of(session->received_qos2,
-                           [](const auto& one) { return one.second.waiting > 0; })) {
+  if (session == nullptr || session->row.ended || !session->has_under_way()) {
     return false;
   }
   BigEndianReader reader(as_bytes(will.message));
