@@ -34,7 +34,7 @@ add_room(shard_server
           backup/backup_source.h backup/backup_window.h backup/backup_calls.h backup/backup_cut.h
           backup/backup_gatherer.h backup/backup_holder.h backup/more_shards.h backup/shard_replay.h
           client/group_way.h client/lane.h client/refused_connections.h client/namesakes.h client/shard_client.h
-          common/busy_shards.h common/command_size.h common/leases.h common/mutant.h common/probe.h
+          common/busy_shards.h common/command_size.h common/first_number.h common/leases.h common/mutant.h common/probe.h
           common/refused_publishers.h common/request.h common/settings.h common/witnesses.h
           leader/attached_processes.h leader/entry_times.h leader/leader_rules.h leader/leadership.h
           leader/pending_request.h leader/proposals.h leader/queue_guard.h leader/registrar.h

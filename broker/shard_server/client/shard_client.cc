@@ -8,6 +8,7 @@
 #include "base/telemetry/rare_branch.h"
 #include "broker/records/commands/command_codec.h"
 #include "broker/shard_server/common/command_size.h"
+#include "broker/shard_server/common/first_number.h"
 #include "broker/shard_server/common/mutant.h"
 
 namespace godwit::shard_server {
@@ -48,9 +49,11 @@ void ShardClient::ask(Request request, Answers& answers) {
   } else {
     refused_publishers_.taken(request.command);
     bytes_ += bytes;
-    const Token number(std::uint64_t{shard_.value()} << 48U | ++numbers_);
+    const std::uint64_t first =
+        planted(Mutant::kTokensRepeat) ? 0 : first_number(lane_.id(), kTokenNumberBits - 1);
+    const Token number(std::uint64_t{shard_.value()} << kTokenNumberBits | (first + ++numbers_));
     if (auto* open = std::get_if<records::Open>(&request.command)) {
-      open->number = place_of(number);
+      open->number = numbers_;
       opens_[open->connection] = number;
     } else if (std::holds_alternative<records::Qos2Receive>(request.command) ||
                std::holds_alternative<records::WillFire>(request.command)) {

@@ -144,14 +144,11 @@ class ShardClient {
   RefusedConnections refused_connections_;
 };
 
+inline constexpr unsigned kTokenNumberBits = 48;
+
 // Returns the shard that a shard client's token belongs to.
 [[nodiscard]] constexpr ShardId shard_of(Token number) {
-  return ShardId(static_cast<std::uint16_t>(number.value() >> 48U));
-}
-
-// Returns the token's sequence number within its shard.
-[[nodiscard]] constexpr std::uint64_t place_of(Token number) {
-  return number.value() & ((std::uint64_t{1} << 48U) - 1);
+  return ShardId(static_cast<std::uint16_t>(number.value() >> kTokenNumberBits));
 }
 
 }  // namespace godwit::shard_server

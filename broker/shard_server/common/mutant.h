@@ -122,6 +122,8 @@ enum class Mutant : std::uint32_t {
   kRevokesBeforeSync = 732,      // A witness that restarts may have forgotten a revocation.
   kWitnessForgets = 733,         // A witness that restarts vouches for nobody.
   kWillOvertakesExchange = 736,  // A will does not wait for its client's messages at QoS 2.
+  kTokensRepeat = 737,           // The reply to a request of a former process ends another request.
+  kForgetsKnownRemovals = 738,   // After a restart, a removed witness counts until all report.
 };
 
 }  // namespace godwit::shard_server

@@ -36,6 +36,8 @@ class Reads {
     std::vector<ShardId> missed = {};  // Its rounds have left out these shards.
   };
 
+  explicit Reads(std::uint64_t first_number) : number_(first_number) {}
+
   void wait(const Reader& reader) { next_.push_back(reader); }
   // Gives up the running round. Its readers join the next one.
   void begin_anew() {
@@ -62,7 +64,7 @@ class Reads {
   std::vector<Reader> next_;
   std::vector<Reader> current_;  // Readers of the running round; empty if none runs.
   std::map<ShardId, std::optional<raft::LogIndex>> indexes_;
-  std::uint64_t number_ = 0;
+  std::uint64_t number_;
   Instant asks_at_ = Instant::min();
 };
 

@@ -13,6 +13,7 @@
 #include <set>
 #include <vector>
 
+#include "broker/shard_server/common/first_number.h"
 #include "broker/shard_server/server/answer_router.h"
 
 namespace godwit::shard_server {
@@ -76,7 +77,7 @@ class Drains {
   PeerSessions& peer_sessions_;
   AnswerRouter& router_;
   std::deque<Waiting> waiting_;
-  std::uint64_t round_ = 0;
+  std::uint64_t round_ = first_number(shards_.identity().process);
   // These nodes have not replied in this round. Here and in `duties_`, 0 stands for this node.
   std::set<NodeId> missing_;
   std::map<NodeId, Duty> duties_;

@@ -9,6 +9,7 @@
 #include <set>
 
 #include "broker/shard_server/client/group_way.h"
+#include "broker/shard_server/common/first_number.h"
 #include "broker/shard_server/server/leases/lease_exchange.h"
 #include "broker/shard_server/server/routes/group_hints.h"
 #include "broker/shard_server/server/storage/shard_storage.h"
@@ -53,7 +54,7 @@ class GroupExchange final : private GroupWay::Port {
   GroupHints hints_;
   std::map<records::GroupId, GroupWay> ways_;
   std::set<records::GroupId> active_;
-  std::uint64_t queries_ = 0;
+  std::uint64_t queries_ = first_number(needs_.shards.identity().process);
   Instant now_;
   Instant next_sweep_;
   Metric& straight_;

@@ -10,6 +10,7 @@
 #include <deque>
 #include <map>
 
+#include "broker/shard_server/common/first_number.h"
 #include "broker/shard_server/common/leases.h"
 #include "broker/shard_server/server/routes/outline_exchange.h"
 
@@ -74,7 +75,7 @@ class OutageExchange {
   std::map<ShardId, Instant> holds_;   // See FrontRoutes::hold_at.
   std::deque<Instant> queries_;        // The times of the latest, up to `last_query_`.
   // The numbers begin with a part of the process's id, so no reply to an earlier process fits.
-  std::uint64_t last_query_ = BigEndianReader(needs_.shards.identity().process.bytes).number(7);
+  std::uint64_t last_query_ = first_number(needs_.shards.identity().process);
   Instant next_look_ = Instant::min();
 };
 

@@ -13,6 +13,7 @@
 #include <map>
 #include <vector>
 
+#include "broker/shard_server/common/first_number.h"
 #include "broker/shard_server/peers/reads.h"
 #include "broker/shard_server/server/answer_router.h"
 #include "broker/shard_server/server/routes/topic_reads.h"
@@ -94,7 +95,7 @@ class RetainedBarriers {
   PeerSessions& peer_sessions_;
   AnswerRouter& router_;
   std::size_t readers_ = 0;
-  Reads reads_;
+  Reads reads_{first_number(shards_.identity().process)};
   TopicReads topic_reads_{shards_, router_};
   std::vector<BehindOutboxes> behind_outboxes_;
   std::vector<records::RetainedBarrier> stalled_;  // These begin anew when no shard is down.

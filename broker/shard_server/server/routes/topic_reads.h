@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "broker/shard_server/common/first_number.h"
 #include "broker/shard_server/server/answer_router.h"
 
 namespace godwit::shard_server {
@@ -66,7 +67,7 @@ class TopicReads {
   std::map<std::pair<ShardId, ShardId>, Round> rounds_;  // By the shards of topics and readers.
   std::map<std::tuple<NodeId, ShardId, ShardId>, Held> held_;  // By the asker, and the same two.
   // The numbers begin with a part of the process's id, so no reply to an earlier process fits.
-  std::uint64_t last_number_ = BigEndianReader(shards_.identity().process.bytes).number(4) << 32U;
+  std::uint64_t last_number_ = first_number(shards_.identity().process);
 };
 
 }  // namespace godwit::shard_server

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "broker/shard_server/common/first_number.h"
+
 namespace godwit::shard_server {
 namespace {
 
@@ -13,14 +15,13 @@ constexpr Duration kQuorumSilenceMax = std::chrono::milliseconds(900);
 
 }  // namespace
 
-// The numbers begin with a part of the process's id, so no reply to an earlier process fits.
 WitnessExchange::WitnessExchange(const Needs& needs)
     : needs_(needs),
       witness_(needs.shards.identity().shard_count, needs.shards.identity().started,
-               kUniqueEpochs + BigEndianReader(needs.shards.identity().process.bytes).number(7)),
+               kUniqueEpochs + first_number(needs.shards.identity().process)),
       vouches_(needs.shards.identity().shard_count, needs.held.fresh_length(),
-               BigEndianReader(needs.shards.identity().process.bytes).number(7)),
-      last_revocation_(BigEndianReader(needs.shards.identity().process.bytes).number(7)) {}
+               first_number(needs.shards.identity().process)),
+      last_revocation_(first_number(needs.shards.identity().process)) {}
 
 Witness& WitnessExchange::witness() {
   if (!std::exchange(is_loaded_, true)) {
