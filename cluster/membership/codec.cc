@@ -265,6 +265,7 @@ Bytes encode(const Record& record) {
   }
   message.set_has_data(record.has_data);
   message.set_promised_level(record.promised_level);
+  message.set_known_removals(record.known_removals);
   message.set_route_epochs(std::string(as_text(record.route_epochs)));
   return serialize(message);
 }
@@ -333,6 +334,7 @@ std::optional<Record> decode_record(ByteView bytes, const Shape& shape) {
   record.node = NodeId(message.node());
   record.has_data = message.has_data();
   record.promised_level = message.promised_level();
+  record.known_removals = message.known_removals();
   std::ranges::copy(as_bytes(message.route_epochs()), std::back_inserter(record.route_epochs));
   return record;
 }

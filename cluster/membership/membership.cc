@@ -193,13 +193,15 @@ std::optional<Change> Membership::take_change() {
   };
   if (record_.state && record_.state->version == newest_->version &&
       record_.promised_level == promised_level_ && record_.route_epochs == route_epochs_ &&
-      !is_orphaned() && std::ranges::all_of(facts_.replicas, is_in_order)) {
+      record_.known_removals == known_removals_ && !is_orphaned() &&
+      std::ranges::all_of(facts_.replicas, is_in_order)) {
     return std::nullopt;
   }
   Change change{.record = newest_ ? Record{record_.pledge, record_.node, newest_}
                                   : apply_for_membership()};
   change.record.promised_level = promised_level_;
   change.record.route_epochs = route_epochs_;
+  change.record.known_removals = known_removals_;
   change.record.is_orphaned = record_.is_orphaned || is_orphaned();
   add_replicas(change);
   drop_replicas(change);

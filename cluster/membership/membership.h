@@ -102,6 +102,7 @@ class Membership {
   // may need.
   void ask_for_copies(std::size_t copies, Instant now);
   void store_route_epochs(Bytes epochs) { route_epochs_ = std::move(epochs); }
+  void store_known_removals(std::uint32_t count) { known_removals_ = count; }
   // Call it before `take_change`.
   void see(LocalFacts facts, Instant now);
   void written();
@@ -162,6 +163,7 @@ class Membership {
   LocalFacts facts_;
   raft::ReplicaId spare_;
   Bytes route_epochs_ = record_.route_epochs;
+  std::uint32_t known_removals_ = record_.known_removals;
   Instant now_;  // This is the time of the last `see`.
   // The list has each node at most once, with the end of its request. Reports carry the first.
   std::vector<std::pair<Removal, Instant>> removals_;

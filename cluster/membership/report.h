@@ -25,6 +25,8 @@ struct Record {
   // The storage nodes of this edge node have founded another cluster. This field is not stored.
   bool is_orphaned = false;
   Bytes route_epochs{};  // The owner keeps here what it has said as a witness.
+  // All members have reported a state with so many former storage nodes.
+  std::uint32_t known_removals = 0;
 
   // Returns whether the cluster has removed this node, or has given its address to another disk.
   [[nodiscard]] bool is_replaced() const {

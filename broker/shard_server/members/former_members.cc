@@ -3,10 +3,28 @@
 #include <algorithm>
 #include <utility>
 
-namespace godwit::shard_server {
+#include "broker/shard_server/common/mutant.h"
 
-void FormerMembers::look(const membership::State& state, const membership::Peers& peers,
+namespace godwit::shard_server {
+namespace {
+
+std::uint32_t removals_in(const membership::State& state) {
+  return static_cast<std::uint32_t>(state.last_node.value() - state.nodes.size());
+}
+
+}  // namespace
+
+void FormerMembers::look(const membership::Record& stored, const membership::Peers& peers,
                          Instant now) {
+  const membership::State& state = *stored.state;
+  // An earlier process has heard members that may be dead by now. That says nothing of edge nodes.
+  if (known_removals_ < stored.known_removals && stored.known_removals == removals_in(state) &&
+      !planted(Mutant::kForgetsKnownRemovals)) {
+    membership::State& known = rounds_.emplace_back().state;
+    known.nodes = state.nodes;
+    known.last_node = state.last_node;
+  }
+  known_removals_ = std::max(known_removals_, stored.known_removals);
   for (; !rounds_.empty() && now >= rounds_.front().ends; rounds_.pop_front()) {
     known_to_all_ = std::move(rounds_.front().state);
   }
@@ -26,6 +44,7 @@ void FormerMembers::look(const membership::State& state, const membership::Peers
     });
     if (round.awaited.empty()) {
       round.ends = std::min(round.ends, now + delay_);
+      known_removals_ = std::max(known_removals_, removals_in(round.state));
     }
   }
 }

@@ -22,10 +22,12 @@ class FormerMembers {
 
   explicit FormerMembers(Duration delay) : delay_(delay) {}
 
-  // `state` is the one that this node has stored.
-  void look(const membership::State& state, const membership::Peers& peers, Instant now);
+  // `stored` has a state.
+  void look(const membership::Record& stored, const membership::Peers& peers, Instant now);
   // Returns whether all members had a state without the node at least `delay` ago. It stays true.
   [[nodiscard]] bool is_shut_out(NodeId node) const { return known_to_all_.is_former(node); }
+  // Returns what the node should store as Record::known_removals.
+  [[nodiscard]] std::uint32_t known_removals() const { return known_removals_; }
 
  private:
   struct Round {
@@ -38,6 +40,7 @@ class FormerMembers {
   const Duration delay_;
   std::deque<Round> rounds_;
   membership::State known_to_all_;
+  std::uint32_t known_removals_ = 0;
 };
 
 }  // namespace godwit::shard_server

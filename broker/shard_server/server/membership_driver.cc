@@ -407,10 +407,11 @@ void MembershipDriver::note(const membership::Peers& peers) {
     }
   }
   probe_.tolerates(failures_tolerated(state, peers));
-  formers_.look(state, peers, needs_.shards.now());
+  formers_.look(membership_->record(), peers, needs_.shards.now());
   if (own.is_edge) {
     return;
   }
+  membership_->store_known_removals(formers_.known_removals());
   const membership::Node& self = *state.find(own.node);
   has_retired_ = may_stop_for_good(state, peers, self);
   if (leaves_since_ && needs_.peers.reaches_majority()) {

@@ -42,7 +42,6 @@ enum class Excuse : std::uint8_t {
   kRetainedInFlight,
   kLostForOthers,
   kThreeWitnesses,
-  kWitnessesAway,
 };
 
 struct Quotation {
@@ -102,8 +101,6 @@ inline constexpr auto kExcuses = std::to_array<Quotation>({
     {Excuse::kLostForOthers, "clustering.md",
      "Its clients are disconnected then, also at nodes that still reach it."},
     {Excuse::kThreeWitnesses, "clustering.md", "there are only three witnesses, and all must run"},
-    {Excuse::kWitnessesAway, "clustering.md",
-     "A node that was removed seconds before counts among them if a survivor restarts"},
 });
 
 }  // namespace godwit::cluster_sim

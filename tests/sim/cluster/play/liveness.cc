@@ -42,9 +42,6 @@ class Outage {
          stage_.outcome.excuses(Excuse::kReplicasBehind, are_replicas_behind()))) {
       return;
     }
-    if (stage_.outcome.excuses(Excuse::kWitnessesAway, awaits_former_witness())) {
-      return;
-    }
     ++stage_.outcome.counts[lost_ == 0 ? "judged lasting faults" : "judged lost shards"];
     if (!await("survivor-is-unready", [&] { return look_at_nodes(); })) {
       return;
@@ -138,25 +135,6 @@ class Outage {
     return history_.plan.line.has("zones") && state.is_spread() &&
            state.nodes.size() > membership::kMostVoters &&
            state.placement.front().voters().size() == membership::kVoters;
-  }
-
-  // A new process cannot know that the nodes which are away had heard of a removal.
-  [[nodiscard]] bool awaits_former_witness() const {
-    const auto is_former = [&](NodeId node) { return stage_.members.newest()->is_former(node); };
-    for (std::uint16_t shard = 0; shard < history_.plan.shards; ++shard) {
-      const Machine* leader = stage_.brokers.leader_of(shard_server::group_of(ShardId(shard)));
-      if (leader == nullptr ||
-          !history_.has(Trouble::kEnd, {began_ - kAftermath}, bit(leader->place))) {
-        continue;
-      }
-      const auto& witnesses =
-          leader->server().shards().replica(ShardId(shard)).shard().lanes().witnesses();
-      if (std::ranges::any_of(witnesses, is_former) &&
-          std::ranges::count_if(witnesses, [&](NodeId node) { return is_away(node); }) > 2) {
-        return true;
-      }
-    }
-    return false;
   }
 
   // A replica that has lost its power may have applied less than the outlines of other nodes have.
