@@ -47,6 +47,7 @@ enum class Mutant : std::uint32_t {
   kReadsBeforeDetours = 721,  // On a single node, a read overtakes a value in an outbox.
   kReadsLostShard = 734,      // A read takes the values of a lost shard as this node has them.
   kForgetsLostShard = 735,    // A read never gets the values of a shard that was down.
+  kPubrecsSwap = 739,         // A PUBREC overtakes one whose reply was lost between nodes.
 };
 
 }  // namespace godwit::front

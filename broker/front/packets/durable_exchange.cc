@@ -1,5 +1,7 @@
 #include "broker/front/packets/durable_exchange.h"
 
+#include <algorithm>
+
 #include "base/telemetry/rare_branch.h"
 #include "broker/front/common/mutant.h"
 #include "broker/front/shards/message_bytes.h"
@@ -18,6 +20,13 @@ bool closes(const Connection& connection, ReasonCode refusal) {
   return refusal == ReasonCode::kQuotaExceeded && !mqtt::is_v5(connection.version);
 }
 
+void await_pubrec(InShard& session, mqtt::PacketId id) {
+  if (session.unanswered.insert(id)) {
+    session.accepted.erase(id);
+    session.pubrec_order.push_back(id);
+  }
+}
+
 }  // namespace
 
 ShardWaiter DurableExchange::waiter_of(const Connection& connection) const {
@@ -28,7 +37,7 @@ ShardWaiter DurableExchange::waiter_of(const Connection& connection) const {
 
 void DurableExchange::receive(Connection& connection, const mqtt::Publish& publish, Instant now) {
   const SessionSlot& slot = *connection.slot();
-  slot.in_shard->unanswered.insert(publish.packet_id);
+  await_pubrec(*slot.in_shard, publish.packet_id);
   slot.in_shard->refused.erase(publish.packet_id);
   const PublishSource source{
       .tenant = slot.session.key.tenant, .publisher = &slot, .received = now};
@@ -78,7 +87,7 @@ void DurableExchange::refuse(Connection& connection, mqtt::PacketId id, ReasonCo
 
 void DurableExchange::refuse_unless_known(Connection& connection, mqtt::PacketId id) {
   InShard& session = *connection.slot()->in_shard;
-  session.unanswered.insert(id);
+  await_pubrec(session, id);
   if (!session.refused.emplace(id, ReasonCode::kQuotaExceeded).second) {
     return;
   }
@@ -208,15 +217,42 @@ bool DurableExchange::is_awaited(const Connection& connection, mqtt::PacketId id
 
 void DurableExchange::operator()(const records::Qos2Received& received) {
   Connection* connection = find(received.owner);
-  if (connection != nullptr && is_awaited(*connection, received.packet_id, false)) {
-    const auto asked = connection->slot()->in_shard->refused.extract(received.packet_id);
-    if (asked && closes(*connection, asked.mapped())) {
-      rare_branch<"the shard knows a resend at a limit">();
-      needs_.order.answered(*connection);
+  if (connection == nullptr) {
+    return;
+  }
+  InShard& session = *connection->slot()->in_shard;
+  const auto* place = std::ranges::find(session.pubrec_order, received.packet_id);
+  if (place == session.pubrec_order.begin() || place == session.pubrec_order.end() ||
+      planted(Mutant::kPubrecsSwap)) {
+    send_pubrec(*connection, received.packet_id);
+    send_held_pubrecs(*connection);
+  } else {
+    rare_branch<"a PUBREC waits for an earlier one">();
+    session.accepted.insert(received.packet_id);
+  }
+}
+
+void DurableExchange::send_pubrec(Connection& connection, mqtt::PacketId id) {
+  if (!is_awaited(connection, id, false)) {
+    return;
+  }
+  const auto asked = connection.slot()->in_shard->refused.extract(id);
+  if (asked && closes(connection, asked.mapped())) {
+    rare_branch<"the shard knows a resend at a limit">();
+    needs_.order.answered(connection);
+  }
+  needs_.wire.send_ack(connection, PacketType::kPubrec, id, ReasonCode::kSuccess);
+  needs_.order.received(connection);
+}
+
+void DurableExchange::send_held_pubrecs(Connection& connection) {
+  InShard& session = *connection.slot()->in_shard;
+  for (auto& order = session.pubrec_order; !order.empty(); order.erase(order.begin())) {
+    if (session.accepted.erase(order.front())) {
+      send_pubrec(connection, order.front());
+    } else if (session.unanswered.contains(order.front())) {
+      return;
     }
-    needs_.wire.send_ack(*connection, PacketType::kPubrec, received.packet_id,
-                         ReasonCode::kSuccess);
-    needs_.order.received(*connection);
   }
 }
 
@@ -241,6 +277,7 @@ void DurableExchange::operator()(const records::Qos2Completed& completed) {
         *connection, PacketType::kPubcomp, completed.packet_id,
         completed.known ? ReasonCode::kSuccess : ReasonCode::kPacketIdentifierNotFound);
   }
+  send_held_pubrecs(*connection);
   needs_.order.received(*connection);
 }
 

@@ -59,6 +59,9 @@ class DurableExchange {
   void operator()(const records::ShareFreed& freed);
 
  private:
+  void send_pubrec(Connection& connection, mqtt::PacketId id);
+  // Sends the PUBRECs that no earlier publish holds up any more.
+  void send_held_pubrecs(Connection& connection);
   // Allows the shared group to give the session another message.
   void free_share(SessionSlot& slot, std::uint16_t share);
   // Returns a waiter that closes the connection if the shard refuses the request.

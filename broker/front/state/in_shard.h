@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 
+#include "base/containers/fifo.h"
 #include "base/time.h"
 #include "broker/front/state/pending_connect.h"
 #include "broker/mqtt/types/reason_code.h"
@@ -33,6 +34,10 @@ struct InShard {
   // The packet ids whose QoS 2 PUBLISH or PUBREL has no reply yet. A shard that gets a request
   // twice replies twice, and only the first reply goes to the client.
   session::PacketIdSet unanswered;
+  // MQTT-4.6.0-3: the ids of unanswered QoS 2 publishes in their order, and those of them that the
+  // shard has accepted. If a reply is lost between nodes, later ones come before its repeat.
+  Fifo<mqtt::PacketId> pubrec_order;
+  session::PacketIdSet accepted;
   // These resent QoS 2 publishes were refused. The PUBREC carries the reason code once the shard
   // has released its state for the packet id.
   std::map<mqtt::PacketId, mqtt::ReasonCode> refused;

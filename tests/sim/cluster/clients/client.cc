@@ -64,6 +64,7 @@ void SimClient::connect(Machine& machine) {
   socket_->decodes = false;
   socket_->reads_bytes_max = line_.number("socket", SIZE_MAX);
   unread_.clear();
+  last_pubrec_ = 0;
   active_at_ = history_.now;
   trace_.say(history_.now, "{} connects to node {}, thread {}", name(), machine.place,
              socket_->thread());
@@ -270,6 +271,10 @@ void SimClient::watch(mqtt::Sender sender, ByteView packet) {
                fmt::format("was answered once more for id {}", ack.packet_id.value()));
     } else if (!mqtt::is_error(ack.reason_code)) {
       found->second->taken = std::min(found->second->taken, history_.stamp());
+      const auto number = found->second->number;
+      if (frame.type == kPubrec && std::exchange(last_pubrec_, number) > number) {
+        complain("wrong-answer", fmt::format("got the PUBREC of #{} after a later one", number));
+      }
     }
   }
 }

@@ -87,6 +87,7 @@ class SimClient final : private client::ClientEvents {
   client::Client client_;
   testkit::TestClient* socket_ = nullptr;
   Bytes unread_;
+  std::size_t last_pubrec_ = 0;  // The number of its message, on this connection.
   Connection* connection_ = nullptr;
   Session* session_ = nullptr;
   std::list<Former> formers_;
