@@ -46,16 +46,16 @@ bool has_publish_to_refuse(const History& history, const Connection& connection)
 
 // A node loses its lease on routes if its retained messages keep a SUBSCRIBE waiting for a second.
 bool has_slow_retained(const History& history, const Connection& connection) {
-  return std::ranges::any_of(history.messages,
-                             [&](const Message& one) {
-                               return one.retain && one.qos > 0 && !one.is_will &&
-                                      one.attempts.front().connection->place == connection.place &&
-                                      one.sent() < connection.ended &&
-                                      one.taken > std::max(one.sent() + std::chrono::seconds(1),
-                                                           connection.ended - kTransit) &&
-                                      one.refused == kNever;
-                             }) &&
-         history.plan.line.has("tight");
+  const auto is_slow = [&](const Message& one) {
+    const auto waits_here = [&](const Attempt& attempt) {
+      return attempt.connection->place == connection.place && attempt.sent < connection.ended &&
+             one.taken >
+                 std::max(attempt.sent + std::chrono::seconds(1), connection.ended - kTransit);
+    };
+    return one.retain && one.qos > 0 && !one.is_will && one.refused == kNever &&
+           std::ranges::any_of(one.attempts, waits_here);
+  };
+  return history.plan.line.has("tight") && std::ranges::any_of(history.messages, is_slow);
 }
 
 // An earlier CONNECT of the client may reach its shard after this one.
