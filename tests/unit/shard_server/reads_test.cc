@@ -31,7 +31,7 @@ class ReadsTest : public testing::Test {
     return tokens;
   }
 
-  Reads reads_;
+  Reads reads_{0};
   Instant now_{std::chrono::hours(1)};
 };
 
