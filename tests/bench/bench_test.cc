@@ -151,6 +151,18 @@ TEST(Plan, of_a_shared_topology_puts_all_subscribers_into_one_group) {
   EXPECT_EQ(ledger.receivers_of(0), 1U);
 }
 
+TEST(Plan, of_a_split_topology_gives_each_publisher_one_of_the_subscribers) {
+  Options options;
+  options.topology = Topology::kSplit;
+  options.publishers = 9;
+  options.subscribers = 4;
+  Ledger ledger;
+  const Plan plan(options, ledger);
+  EXPECT_EQ(plan.filters_of(2), std::vector<std::string>{plan.topic_of(6)});
+  EXPECT_TRUE(ledger.deliver(6, 2, ledger.publish(6)).has_value());
+  EXPECT_FALSE(ledger.deliver(6, 3, ledger.publish(6)).has_value());
+}
+
 TEST(Plan, wild_topics_reach_exactly_the_clients_whose_filter_matches) {
   // Arrange: few values, so that there are many matches.
   Options options;

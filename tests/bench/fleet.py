@@ -10,6 +10,7 @@ not begin.
 
 import argparse
 import contextlib
+import dataclasses
 import functools
 import itertools
 import pathlib
@@ -20,13 +21,13 @@ import sys
 import tempfile
 import time
 import unittest
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 
 from bench.costs import figures, others
 from bench.costs.figures import RELEASED, THIS, Figures
 from bench.costs.loads import LOADS, Load
 from bench.costs.nodes import Nodes
-from bench.costs.traffic import Generators
+from bench.costs.traffic import WARMUP_SECONDS, Generators
 from bench.harness import measure, procfs, programs
 from bench.harness.broker import BrokerFailed, PortSource
 from faults.marks import replaced
@@ -35,13 +36,41 @@ from kit.raw_client import Closed
 from run import raise_descriptor_limit
 
 PAGE = programs.TOP / "docs" / "performance.md"
-MARK = "<!-- made by ./dev bench fleet --peers --write -->"
-LOADS_OF_PAGE = ("fleet", "fleet-alone", "paced", "firmware", "pairs")
 OPEN_FILES = 4096
-# A new cluster takes as long to come to rest as this many runs take, so it starts that much earlier.
-STARTED_AHEAD = 3
 # The test kit raises AssertionError for what it did not expect of a broker.
 FAILURES = (measure.LoadFailed, BrokerFailed, Closed, AssertionError, OSError, subprocess.SubprocessError)
+
+
+@dataclasses.dataclass(frozen=True)
+class Suite:
+    """Says what `./dev bench NAME` measures, and what its table shows."""
+
+    name: str
+    release: str
+    loads: Mapping[str, Load]
+    loads_of_page: Sequence[str]
+    columns: Mapping[str, str]
+    seconds: int
+    warmup_seconds: float
+    # A cluster starts this many runs before its own, and comes to rest beside them.
+    started_ahead: int
+    peers: Sequence[others.Comparison] = ()
+    floors: Sequence[others.Comparison] = ()
+
+    @property
+    def mark(self) -> str:
+        return f"<!-- made by ./dev bench {self.name} --peers --write -->"
+
+    def comparisons(self, arguments: argparse.Namespace) -> list[others.Comparison]:
+        wanted = [*(() if arguments.only else self.floors), *(self.peers if arguments.peers else ())]
+        return [one for one in wanted if one.load in arguments.loads]
+
+
+FLEET = Suite(
+    name="fleet", release=released.SECOND_RELEASE, loads=LOADS,
+    loads_of_page=("fleet", "fleet-alone", "paced", "firmware", "pairs"), columns=figures.COLUMNS,
+    seconds=3, warmup_seconds=WARMUP_SECONDS, started_ahead=3,
+    peers=[others.Comparison("pairs", kind, others.pairs) for kind in (others.RabbitMq, others.Nats)])
 
 
 def turns(names: Sequence[str], rounds: int) -> list[str]:
@@ -52,29 +81,32 @@ def turns(names: Sequence[str], rounds: int) -> list[str]:
 class Session:
     """Collects the figures and failures of all runs. A failed run does not stop the others."""
 
-    def __init__(self, generators: Generators) -> None:
+    def __init__(self, suite: Suite, generators: Generators) -> None:
+        self._suite = suite
         self._generators = generators
         self._ports = PortSource()
         self.results: dict[str, figures.Rounds] = {}
         self.failures: list[str] = []
 
-    def compare(self, loads: Sequence[str], godwits: dict[str, pathlib.Path], rounds: int | None) -> None:
-        runs = [(load, name) for load in loads for name in turns(list(godwits), rounds or LOADS[load].rounds)]
+    def compare(self, loads: Sequence[str], godwits: dict[str, pathlib.Path], rounds: int | None,
+                settings: Sequence[str]) -> None:
+        known = self._suite.loads
+        runs = [(load, name) for load in loads for name in turns(list(godwits), rounds or known[load].rounds)]
         with contextlib.ExitStack() as stack:
-            fresh = (stack.enter_context(Nodes(godwits[name], self._ports, LOADS[load].nodes, LOADS[load].settings))
-                     for load, name in runs)
-            started = list(itertools.islice(fresh, STARTED_AHEAD))
+            fresh = (stack.enter_context(Nodes(godwits[name], self._ports, known[load].nodes,
+                                               known[load].settings_of(name, settings))) for load, name in runs)
+            started = list(itertools.islice(fresh, self._suite.started_ahead))
             for load, name in runs:
                 started += itertools.islice(fresh, 1)
-                self.note(load, name, functools.partial(self._use_up, LOADS[load], started.pop(0)))
+                self.note(load, name, functools.partial(self._use_up, known[load], started.pop(0)))
 
-    def add_others(self, rounds: int) -> None:
-        for kind in others.OTHERS * rounds:
-            self.note("pairs", kind.title(), functools.partial(others.pairs, kind, self._generators))
+    def add_others(self, comparisons: Sequence[others.Comparison]) -> None:
+        for one in comparisons:
+            self.note(one.load, one.kind.title(), functools.partial(one.run, self._generators))
 
     def _use_up(self, load: Load, nodes: Nodes) -> Figures:
         try:
-            nodes.wait_until_at_rest()
+            load.come_to_rest(nodes)
             return load.measure(nodes, self._generators)
         finally:
             with contextlib.closing(nodes):
@@ -85,45 +117,53 @@ class Session:
         began = time.monotonic()
         try:
             rounds.append(run())
-            said = figures.row(load, program, rounds[-1])
+            said = figures.row(load, program, rounds[-1], self._suite.columns)
+            if program == THIS and (dropped := rounds[-1].get("dropped")):
+                raise measure.LoadFailed(f"lost {dropped:.0f}")
         except FAILURES as error:
             said = f"FAILED {load}, {program}: {str(error) or type(error).__name__}"
             self.failures.append(said)
         print(f"{time.monotonic() - began:3.0f} s {said}", file=sys.stderr, flush=True)
 
 
-def parse(words: Sequence[str]) -> argparse.Namespace:
-    parser = argparse.ArgumentParser(prog="./dev bench fleet", description=__doc__.splitlines()[0], allow_abbrev=False)
-    parser.add_argument("--loads", type=lambda text: text.split(","), metavar="A,B", help=", ".join(LOADS))
+def parse(words: Sequence[str], suite: Suite) -> argparse.Namespace:
+    parser = argparse.ArgumentParser(prog=f"./dev bench {suite.name}", description=__doc__.splitlines()[0],
+                                     allow_abbrev=False)
+    parser.add_argument("--loads", type=lambda text: text.split(","), metavar="A,B", help=", ".join(suite.loads))
     parser.add_argument("--godwit", metavar="PROGRAM", default=programs.RELEASE / "godwit",
                         help="this version; else that of ./dev build")
-    parser.add_argument("--released", metavar="PROGRAM", help=f"what it is compared with; else {released.SECOND_RELEASE}")
+    parser.add_argument("--released", metavar="PROGRAM", help=f"what it is compared with; else {suite.release}")
     parser.add_argument("--only", choices=(THIS, RELEASED), help="measure one of the two programs")
     parser.add_argument("--rounds", type=int, metavar="N", help="of every load; else three or one, by the load")
-    parser.add_argument("--seconds", type=int, default=3, metavar="N", help="of a steady phase; else 3")
-    parser.add_argument("--peers", action="store_true", help="give the load pairs to RabbitMQ and NATS too")
+    parser.add_argument("--seconds", type=int, default=suite.seconds, metavar="N",
+                        help=f"of a steady phase; else {suite.seconds}")
+    parser.add_argument("--set", action="append", default=[], dest="settings", metavar="KEY=VALUE",
+                        help="an option of this version, which the released program does not get; may be repeated")
+    parser.add_argument("--peers", action="store_true", help="measure other brokers too, with the loads that they can take")
     parser.add_argument("--write", action="store_true", help="measure the loads of docs/performance.md, and write its table")
     arguments = parser.parse_args(words)
-    if unknown := [name for name in arguments.loads or () if name not in LOADS]:
-        parser.error(f"there is no load {unknown[0]!r}, only {', '.join(LOADS)}")
+    if unknown := [name for name in arguments.loads or () if name not in suite.loads]:
+        parser.error(f"there is no load {unknown[0]!r}, only {', '.join(suite.loads)}")
     if not 1 <= arguments.seconds <= 60 or (arguments.rounds is not None and arguments.rounds < 1):
         parser.error("--seconds goes from 1 to 60, and --rounds begins at 1")
-    if arguments.write and (arguments.loads or arguments.only):
-        parser.error("--write replaces the whole table, so it goes with neither --loads nor --only")
-    arguments.loads = arguments.loads or list(LOADS_OF_PAGE if arguments.write else LOADS)
-    if arguments.peers and "pairs" not in arguments.loads:
-        arguments.loads.append("pairs")
+    if wrong := [setting for setting in arguments.settings if setting.find("=") < 1]:
+        parser.error(f"--set takes KEY=VALUE, not {wrong[0]!r}")
+    if arguments.write and (arguments.loads or arguments.only or arguments.settings):
+        parser.error("--write replaces the whole table, so it goes with none of --loads, --only and --set")
+    arguments.loads = arguments.loads or list(suite.loads_of_page if arguments.write else suite.loads)
+    if arguments.peers and not any(one.load in arguments.loads for one in suite.peers):
+        arguments.loads += [one.load for one in suite.peers[:1]]
     return arguments
 
 
-def copy_programs(arguments: argparse.Namespace, folder: pathlib.Path) -> dict[str, pathlib.Path]:
+def copy_programs(arguments: argparse.Namespace, folder: pathlib.Path, release: str) -> dict[str, pathlib.Path]:
     """Copies are measured, so that a build meanwhile changes nothing."""
     copies = {}
     for name, given in ((RELEASED, arguments.released), (THIS, arguments.godwit)):
         if arguments.only in (None, name):
             (folder / name).mkdir()
             copies[name] = (pathlib.Path(shutil.copy(given, folder / name / "godwit")) if given
-                            else released.release_in(released.SECOND_RELEASE, folder / name))
+                            else released.release_in(release, folder / name))
     return copies
 
 
@@ -134,33 +174,37 @@ def circumstances(godwits: dict[str, pathlib.Path]) -> str:
     return f"Measured on {machine['cores']} cores of {machine['cpu']}; {', and '.join(versions)}."
 
 
-def main() -> int:
-    arguments = parse(sys.argv[1:])
+def main(suite: Suite) -> int:
+    arguments = parse(sys.argv[1:], suite)
+    comparisons = suite.comparisons(arguments)
     # SIGTERM also stops the running brokers.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(130))
-    with tempfile.TemporaryDirectory(prefix="bench-fleet-") as folder:
+    with tempfile.TemporaryDirectory(prefix=f"bench-{suite.name}-") as folder:
         try:
             if raise_descriptor_limit() < OPEN_FILES:
                 raise programs.Missing(f"it needs {OPEN_FILES} open files")
-            if arguments.write and MARK not in PAGE.read_text():
-                raise programs.Missing(f"{PAGE} has no line {MARK}")
-            if arguments.peers and not all(kind.PROGRAM.exists() for kind in others.OTHERS):
-                raise programs.Missing("--peers needs RabbitMQ and NATS, which `./dev bench fleet --peers` installs")
-            godwits = copy_programs(arguments, pathlib.Path(folder))
+            if arguments.write and suite.mark not in PAGE.read_text():
+                raise programs.Missing(f"{PAGE} has no line {suite.mark}")
+            for one in comparisons:
+                one.kind.prepare()
+            programs.find_own("godwit_load", None)
+            godwits = copy_programs(arguments, pathlib.Path(folder), suite.release)
             about = circumstances(godwits)
         except (programs.Missing, unittest.SkipTest, OSError, subprocess.SubprocessError) as error:
-            print(f"fleet: {error}", file=sys.stderr)
+            print(f"{suite.name}: {error}", file=sys.stderr)
             return 2
-        session = Session(Generators(godwits.get(RELEASED) or godwits[THIS], arguments.seconds))
-        session.compare(arguments.loads, godwits, arguments.rounds)
-        if arguments.peers:
-            session.add_others(arguments.rounds or 1)
-    lines = [*figures.table(session.results), "", about]
+        generator = godwits.get(RELEASED) or godwits[THIS]
+        session = Session(suite, Generators(generator, arguments.seconds, suite.warmup_seconds))
+        session.compare(arguments.loads, godwits, arguments.rounds, arguments.settings)
+        session.add_others(comparisons * (arguments.rounds or 1))
+    lines = [*figures.table(session.results, suite.columns), "", about]
+    if arguments.settings:
+        lines.append(f"*{THIS}* has {', '.join(arguments.settings)}.")
     print("", *lines, *session.failures, sep="\n")
     if arguments.write and not session.failures:
-        PAGE.write_text(replaced(PAGE.read_text(), MARK, lines))
+        PAGE.write_text(replaced(PAGE.read_text(), suite.mark, lines))
     return 1 if session.failures else 0
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.exit(main(FLEET))

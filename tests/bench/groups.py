@@ -21,7 +21,7 @@ from bench.costs.nodes import Nodes
 from bench.harness import programs
 from bench.harness.broker import PortSource
 from faults.marks import line
-from fleet import FAILURES, circumstances, copy_programs, turns
+from fleet import FAILURES, FLEET, circumstances, copy_programs, turns
 
 MULTIPLE_MAX = 1.5
 PLAIN, GROUP = "plain", "group"
@@ -72,7 +72,7 @@ def main() -> int:
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(130))  # The nodes have to end too.
     with tempfile.TemporaryDirectory(prefix="bench-groups-") as folder:
         try:
-            godwits = copy_programs(arguments, pathlib.Path(folder))
+            godwits = copy_programs(arguments, pathlib.Path(folder), FLEET.release)
         except (unittest.SkipTest, OSError) as error:
             print(f"groups: {error}", file=sys.stderr)
             return 2

@@ -64,12 +64,12 @@ class RunTest(unittest.TestCase):
     def test_wrong_options_are_refused(self) -> None:
         for words in ("--loads fleet,none", "--rounds 0", "--seconds 0", "--write --loads thin", "--write --only this"):
             with self.subTest(words), contextlib.redirect_stderr(io.StringIO()), self.assertRaises(SystemExit):
-                fleet.parse(words.split())
+                fleet.parse(words.split(), fleet.FLEET)
 
     def test_the_page_describes_its_loads(self) -> None:
-        text, mark, _ = fleet.PAGE.read_text().partition(fleet.MARK)
+        text, mark, _ = fleet.PAGE.read_text().partition(fleet.FLEET.mark)
         self.assertTrue(mark)
-        self.assertEqual([name for name in fleet.parse(["--write"]).loads if f"`{name}`" not in text], [])
+        self.assertEqual([name for name in fleet.parse(["--write"], fleet.FLEET).loads if f"`{name}`" not in text], [])
 
     def test_the_readme_describes_every_load(self) -> None:
         text = (programs.BENCH / "README.md").read_text()

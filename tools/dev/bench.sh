@@ -15,7 +15,7 @@ bench_peer_packages() {
   fi
 }
 
-# verb_bench [quick|full|smoke|storm|fleet|edge|nodes|groups|threads|connectors|logins|--check|--accept|micro]
+# verb_bench [quick|full|smoke|storm|fleet|steady|edge|nodes|groups|threads|connectors|logins|--check|--accept|micro]
 #   [further arguments of the program behind it]
 verb_bench() {
   [ $# -gt 0 ] || set -- quick
@@ -48,6 +48,11 @@ verb_bench() {
       configure_and_compile release godwit godwit_load
       step "costs of a fleet" "the lines above say which load has failed, and why" \
         "$PYTHON" tests/bench/fleet.py --godwit "$RELEASE_BINARY" "${@:2}"
+      ;;
+    steady)
+      configure_and_compile release godwit godwit_load floor_relay
+      step "costs of a steady fleet" "the lines above say which load has failed, and why" \
+        "$PYTHON" tests/bench/steady_fleet.py --godwit "$RELEASE_BINARY" "${@:2}"
       ;;
     edge)
       configure_and_compile release godwit godwit_load

@@ -1,1 +1,1 @@
-"""The loads, clusters and table of fleet.py."""
+"""The loads, clusters and tables of fleet.py and steady_fleet.py."""

@@ -15,8 +15,15 @@ STREAM = "stream "  # With a stream's name, this is the key of its bytes.
 COSTS = ("cpu_us", "entries", "batches", "syncs", "raft_bytes", "stored_bytes")
 COLUMNS = {"entries": "Entries", "batches": "Batches", "syncs": "Syncs", "raft_bytes": "Raft bytes",
            "stored_bytes": "Bytes stored", "rate": "A second", "answer_ms": "PUBACK, ms"}
+STEADY_COLUMNS = {"cores": "Cores of a node", "entries": "Entries", "batches": "Batches", "syncs": "Syncs",
+                  "rate": "A second", "answer_ms": "PUBACK p50, ms", "answer_p99_ms": "PUBACK p99, ms",
+                  "delivery_ms": "Delivery p50, ms", "uneven_percent": "Uneven, %"}
+# A median would hide these if they happen in a single round.
+MISHAPS = ("elections", "dropped", "unsent")
 REMARKS = {"written_mib": "a node writes {} MiB", "between_mb": "{} MB between nodes",
-           "small_p99_ms": "p99 of small publishes {} ms", "elections": "elections: {}"}
+           "small_p99_ms": "p99 of small publishes {} ms", "idle_batches": "a node sends {} batches a second",
+           "split": "{} plain subscribers instead of a group", "dropped": "acknowledged and dropped: {}",
+           "unsent": "held back by the broker and not sent: {}", "elections": "elections: {}"}
 
 
 def counters_of(pages: str, is_cluster: bool, has_store: bool = True) -> Figures:
@@ -55,12 +62,12 @@ def between_nodes(grown: Figures) -> Figures:
 
 
 def summary(rounds: Sequence[Figures]) -> Figures:
-    """Returns medians, but the most elections: a median would hide those of a single round."""
+    """Returns medians, but the most of each mishap."""
     values: dict[str, list[float]] = {}
     for figures in rounds:
         for name, value in figures.items():
             values.setdefault(name, []).append(value)
-    return {name: max(its) if name == "elections" else statistics.median(its) for name, its in values.items()}
+    return {name: max(its) if name in MISHAPS else statistics.median(its) for name, its in values.items()}
 
 
 def number(value: float | None) -> str:
@@ -80,19 +87,24 @@ def _remarks(figures: Figures) -> str:
     return "; ".join(said.values())
 
 
-def row(load: str, program: str, figures: Figures, released_cpu_us: float | None = None) -> str:
-    cpu_us = figures.get("cpu_us")
-    share = f"{cpu_us / released_cpu_us:.2f}" if cpu_us and released_cpu_us else ""
-    return line([load, program, number(cpu_us), share, *(number(figures.get(name)) for name in COLUMNS),
-                 _remarks(figures)])
+def _share(figures: Figures, released: Figures) -> str:
+    """A load without messages is compared by its cores."""
+    name = "cpu_us" if "cpu_us" in figures else "cores"
+    return f"{figures[name] / released[name]:.2f}" if figures.get(name) and released.get(name) else ""
 
 
-def table(results: Mapping[str, Rounds]) -> list[str]:
+def row(load: str, program: str, figures: Figures, columns: Mapping[str, str] = COLUMNS,
+        released: Figures | None = None) -> str:
+    return line([load, program, number(figures.get("cpu_us")), _share(figures, released or {}),
+                 *(number(figures.get(name)) for name in columns), _remarks(figures)])
+
+
+def table(results: Mapping[str, Rounds], columns: Mapping[str, str] = COLUMNS) -> list[str]:
     """Returns lines of Markdown, with a row for each load and program."""
-    head = ["Load", "Program", "CPU µs", "Share of the release", *COLUMNS.values(), "Also"]
+    head = ["Load", "Program", "CPU µs", "Share of the release", *columns.values(), "Also"]
     lines = [line(head), line(["---", "---", *["---:"] * (len(head) - 3), "---"])]
     for load, programs in results.items():
-        released_cpu_us = summary(programs.get(RELEASED, [])).get("cpu_us")
-        lines += [row(f"`{load}`", program, summary(rounds), None if program == RELEASED else released_cpu_us)
+        released = summary(programs.get(RELEASED, []))
+        lines += [row(f"`{load}`", program, summary(rounds), columns, None if program == RELEASED else released)
                   for program, rounds in programs.items() if rounds]
     return lines

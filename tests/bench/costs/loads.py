@@ -1,11 +1,11 @@
-"""Names the loads. "The loads of a fleet" in tests/bench/README.md describes each."""
+"""Names the loads. tests/bench/README.md describes each."""
 
 import dataclasses
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from functools import partial
 
-from bench.costs import bodies, traffic
-from bench.costs.figures import Figures
+from bench.costs import bodies, steady, traffic
+from bench.costs.figures import THIS, Figures
 from bench.costs.nodes import NO_STORE, Nodes
 
 Measure = Callable[[Nodes, traffic.Generators], Figures]
@@ -17,6 +17,13 @@ class Load:
     rounds: int = 1
     nodes: int = 3
     settings: tuple[str, ...] = ()
+    new_settings: tuple[str, ...] = ()  # The released program does not know these.
+    come_to_rest: Callable[[Nodes], None] = Nodes.wait_until_at_rest
+
+    def settings_of(self, program: str, given: Sequence[str]) -> list[str]:
+        """Only this version gets the given settings. They replace those of the load."""
+        settings = [*self.settings, *self.new_settings, *given] if program == THIS else self.settings
+        return list({setting.partition("=")[0]: setting for setting in settings}.values())
 
 
 def _bench(words: str, rate: int = traffic.UNREACHABLE_RATE) -> Measure:
@@ -50,4 +57,19 @@ LOADS = {
     "fanout": Load(bodies.fanout),
     "large": Load(bodies.beside_large),
     "pairs": Load(partial(traffic.by_godwit_load, **PAIRS)),
+}
+
+FIXED_BEAT = ("cluster.beat=20",)
+STEADY_LOADS = {
+    "telemetry-200": Load(steady.Traffic(steady.TELEMETRY, 200)),
+    "telemetry-1000": Load(steady.Traffic(steady.TELEMETRY, 1000)),
+    "telemetry-5000": Load(steady.Traffic(steady.TELEMETRY, 5000)),
+    "telemetry-beat": Load(steady.Traffic(steady.TELEMETRY, 1000), new_settings=FIXED_BEAT),
+    "commands-beat": Load(steady.Traffic(steady.COMMANDS, 1000), new_settings=FIXED_BEAT),
+    "narrow-200": Load(steady.Traffic(steady.NARROW, 200)),
+    "narrow-8000": Load(steady.Traffic(steady.NARROW, 8000, seconds_max=8, counts_drops=True)),
+    "telemetry-alone": Load(steady.Traffic(steady.TELEMETRY, 1000), nodes=1),
+    "waiting": Load(steady.Traffic(steady.WAITING), rounds=3),
+    "fleet": LOADS["fleet"],
+    "idle-nine": Load(steady.idle, nodes=9, come_to_rest=steady.spread_and_rest),
 }

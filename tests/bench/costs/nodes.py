@@ -34,10 +34,12 @@ class Nodes(Cluster):
     """The nodes have the default settings but for `settings`. Clients use the first node by default."""
 
     def __init__(self, godwit: pathlib.Path, ports: PortSource, count: int, settings: Sequence[str]) -> None:
-        super().__init__(None, {"@GODWIT@": str(godwit)}, ports, count=count,
-                         settings=[word for setting in settings for word in ("--set", setting)])
+        super().__init__(None, {"@GODWIT@": str(godwit)}, ports, count=count, settings=[])
         if count == 1:
             self.home.command = _without_cluster(self.home.command)
+        for node in self.nodes:
+            node.command += [word for setting in settings for word in ("--set", setting)]
+        self.godwit = godwit
         self._made = time.monotonic()
 
     def __enter__(self) -> "Nodes":

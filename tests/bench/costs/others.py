@@ -1,6 +1,7 @@
 """Runs three nodes of RabbitMQ or NATS on loopback, and gives them a load of persistent sessions."""
 
 import contextlib
+import dataclasses
 import json
 import os
 import pathlib
@@ -8,12 +9,12 @@ import re
 import secrets
 import subprocess
 import urllib.request
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 
 from bench.costs.figures import Figures
 from bench.costs.loads import PAIRS
 from bench.costs.traffic import Generators, reported
-from bench.harness import measure, procfs
+from bench.harness import measure, procfs, programs
 from bench.harness.broker import Broker, BrokerFailed, PortSource
 from bench.harness.settings import BrokerSpec
 from kit import mqtt_packets as mqtt
@@ -66,6 +67,12 @@ class Other:
         self.ports = self.subscriber_ports = self._nodes[0].ports
         wait_until(self._accepts_a_client, "a CONNACK")
         self.pids = [pid for node in self._nodes for pid in procfs.descendants(node.pids[0])]
+
+    @classmethod
+    def prepare(cls) -> None:
+        """Raises Missing if the program cannot be had."""
+        if not cls.PROGRAM.exists():
+            raise programs.Missing(f"there is no {cls.PROGRAM}, which `./dev bench fleet --peers` installs")
 
     @classmethod
     def title(cls) -> str:
@@ -157,15 +164,23 @@ class Nats(Other):
                 for stream in account.get("stream_detail", ()) if stream["name"] == "$MQTT_msgs"]
 
 
-OTHERS = (RabbitMq, Nats)
+def pairs(cluster: Other, generators: Generators) -> Figures:
+    return reported(generators.load(cluster).run(seconds=max(generators.seconds, STEADY_SECONDS_MIN), **PAIRS))
 
 
-def pairs(kind: type[Other], generators: Generators) -> Figures:
-    """Fails unless the messages had three copies, since a broker may fall back to one in silence."""
-    with contextlib.ExitStack() as stack:
-        cluster = kind(stack, PortSource())
-        seconds = max(generators.seconds, STEADY_SECONDS_MIN)
-        figures = reported(generators.load(cluster).run(seconds=seconds, **PAIRS))
-        if (copies := set(cluster.copies())) != {COPIES}:
-            raise BrokerFailed(f"its queues have {sorted(copies)} copies instead of {COPIES}")
-    return figures
+@dataclasses.dataclass(frozen=True)
+class Comparison:
+    """Is the row of another program beside those of a load."""
+
+    load: str
+    kind: type[Other]
+    measure: Callable[[Other, Generators], Figures]
+
+    def run(self, generators: Generators) -> Figures:
+        """Fails unless the messages had three copies, since a broker may fall back to one in silence."""
+        with contextlib.ExitStack() as stack:
+            cluster = self.kind(stack, PortSource())
+            figures = self.measure(cluster, generators)
+            if (copies := set(cluster.copies())) != {COPIES}:
+                raise BrokerFailed(f"its queues have {sorted(copies)} copies instead of {COPIES}")
+        return figures

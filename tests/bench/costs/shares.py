@@ -47,17 +47,6 @@ def _growth(before: Shares, after: Shares) -> Shares:
     return {name: [new - old for old, new in zip(before[name], after[name], strict=True)] for name in after}
 
 
-def _cores_in_use(nodes: Nodes, seconds: float) -> list[float]:
-    """No page is read meanwhile, because a node needs CPU time for that."""
-    def used() -> list[float]:
-        return [procfs.exact_cpu_seconds([pid]) for pid in nodes.pids]
-
-    began, before = time.monotonic(), used()
-    time.sleep(seconds)
-    took, after = time.monotonic() - began, used()
-    return [(new - old) / took for old, new in zip(before, after)]
-
-
 def spread_and_rest(nodes: Nodes, godwit: str, copies: int = 3) -> None:
     """Returns when neither replicas nor leaders move."""
     began = time.monotonic()
@@ -73,7 +62,7 @@ def spread_and_rest(nodes: Nodes, godwit: str, copies: int = 3) -> None:
 
 
 def of_idleness(nodes: Nodes) -> Shares:
-    return {"idle_percent": [100 * cores for cores in _cores_in_use(nodes, IDLE_SECONDS)],
+    return {"idle_percent": [100 * cores for cores in procfs.cores_in_use(nodes.pids, IDLE_SECONDS)],
             "replicas": [node.metric("godwit_shards") for node in nodes.nodes],
             "leaders": [node.metric("godwit_shards_led") for node in nodes.nodes]}
 
@@ -93,7 +82,7 @@ def of_messages(nodes: Nodes, pairs: int, window: int, seconds: int) -> Shares:
     cores: list[float] = []
     before = _read(nodes)
     result = faultless(Generators.load(nodes).during(
-        lambda: cores.extend(_cores_in_use(nodes, seconds)), qos=1, size=PAYLOAD_BYTES, publishers=pairs,
+        lambda: cores.extend(procfs.cores_in_use(nodes.pids, seconds)), qos=1, size=PAYLOAD_BYTES, publishers=pairs,
         window=window, kept="subscribers", ports=nodes.all_ports, warmup=WARMUP_SECONDS, stall=30,
         **durable.PATIENT))
     if not (rate := result["delivered_per_s"]):

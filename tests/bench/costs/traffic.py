@@ -2,6 +2,7 @@
 
 import dataclasses
 import json
+import math
 import pathlib
 import subprocess
 import time
@@ -10,8 +11,9 @@ from bench.costs.figures import Figures, costs
 from bench.costs.nodes import LOOK_SECONDS, Nodes
 from bench.harness import durable, measure, programs, storms
 
-# `godwit bench` publishes a second longer than is measured. This part of it comes first.
 WARMUP_SECONDS = 0.4
+# `godwit bench` publishes at least this long after the measured phase.
+TAIL_SECONDS = 0.5
 UNREACHABLE_RATE = 9_000_000  # It keeps the windows of all publishers full.
 CONNECTS = 2000
 ABSENT_SESSIONS = 2000
@@ -24,6 +26,7 @@ class Generators:
 
     godwit: pathlib.Path  # Its command `bench` is used.
     seconds: int  # The length of a steady phase.
+    warmup_seconds: float = WARMUP_SECONDS
 
     @staticmethod
     def load(broker: object) -> measure.Load:
@@ -45,18 +48,20 @@ def _steady_phase(nodes: Nodes, seconds: float) -> Figures:
     messages = (grown["published"] + grown["delivered"]) / 2
     if not messages:
         raise measure.LoadFailed(f"no message has moved in {seconds} s")
-    return costs(grown, messages) | {"rate": messages / grown["seconds"]}
+    return costs(grown, messages) | {"rate": messages / grown["seconds"],
+                                     "cores": grown["cpu_us"] / 1e6 / grown["seconds"] / len(nodes.nodes)}
 
 
 def by_godwit_bench(nodes: Nodes, generators: Generators, words: str, rate: int) -> Figures:
+    seconds = math.ceil(generators.warmup_seconds + generators.seconds + TAIL_SECONDS)
     command = [str(generators.godwit), "bench", *words.split(), "--host", "127.0.0.1", "--json", "--quiet",
-               "--port", str(nodes.ports["tcp"]), "--rate", str(rate), "--seconds", str(generators.seconds + 1)]
+               "--port", str(nodes.ports["tcp"]), "--rate", str(rate), "--seconds", str(seconds)]
     with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as generator:
         try:
             # The generator gives up by itself if it cannot connect or subscribe.
             while generator.poll() is None and not nodes.home.metric("godwit_publish_received_total"):
                 time.sleep(LOOK_SECONDS)
-            time.sleep(WARMUP_SECONDS)
+            time.sleep(generators.warmup_seconds)
             figures = _steady_phase(nodes, generators.seconds) if generator.poll() is None else {}
             output, errors = generator.communicate(timeout=measure.LIMIT_SECONDS)
         finally:
@@ -80,7 +85,7 @@ def reported(result: dict) -> Figures:
 
 def by_godwit_load(nodes: Nodes, generators: Generators, **options: object) -> Figures:
     phases: list[Figures] = []
-    options = {"warmup": WARMUP_SECONDS, **durable.PATIENT, **options}
+    options = {"warmup": generators.warmup_seconds, **durable.PATIENT, **options}
     result = generators.load(nodes).during(lambda: phases.append(_steady_phase(nodes, generators.seconds)), **options)
     return phases[0] | reported(result)
 

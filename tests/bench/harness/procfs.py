@@ -1,8 +1,11 @@
 """Reads data about processes and the machine from /proc."""
 
+import contextlib
 import os
 import pathlib
 import subprocess
+import time
+from collections.abc import Sequence
 
 TICKS_PER_SECOND = os.sysconf("SC_CLK_TCK")
 
@@ -50,11 +53,24 @@ def cpu_seconds(pids) -> float:
 
 
 def exact_cpu_seconds(pids) -> float:
-    """Returns the CPU time of the live threads, to the nanosecond. Clock ticks are too coarse for
-    work in short bursts, which they hit either always or never."""
-    times = [path.read_text().split()[0] for pid in pids
-             for path in pathlib.Path(f"/proc/{pid}/task").glob("*/schedstat")]
-    return sum(map(int, times)) / 1e9
+    """Returns the CPU time of all threads, also of ended ones, to the nanosecond. Clock ticks are
+    too coarse for work in short bursts, which they hit either always or never."""
+    total = 0.0
+    for pid in pids:
+        with contextlib.suppress(OSError):  # The process is gone.
+            total += time.clock_gettime(~pid << 3 | 2)  # Python lacks clock_getcpuclockid(3).
+    return total
+
+
+def cores_in_use(pids: Sequence[int], seconds: float) -> list[float]:
+    """Sleeps, and returns the cores that each process has used meanwhile."""
+    def used() -> list[float]:
+        return [exact_cpu_seconds([pid]) for pid in pids]
+
+    began, before = time.monotonic(), used()
+    time.sleep(seconds)
+    took, after = time.monotonic() - began, used()
+    return [(new - old) / took for old, new in zip(before, after)]
 
 
 def named_cpu_seconds(pid: int) -> list:

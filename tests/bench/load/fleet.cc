@@ -55,7 +55,9 @@ void Fleet::start(Connection& connection) {
   ++in_handshake_;
   Door door = door_of(connection.role);
   if (const std::vector<int>& ports = options_.ports; !ports.empty()) {
-    const int port = ports[(connection.index + connection.starts++) % ports.size()];
+    const bool is_crossed = options_.crossed != 0 && connection.role == Role::kSubscriber;
+    const std::size_t shift = is_crossed ? connection.index / ports.size() : 0;
+    const int port = ports[(connection.index + shift + connection.starts++) % ports.size()];
     door = make_door(options_, static_cast<std::uint32_t>(port), door.transport);
   }
   connection.layer = layers_.make(door.transport, door.port);

@@ -26,10 +26,10 @@ constexpr double kMany = 1e12;
 constexpr std::size_t kHelpColumn = 24;
 
 // The window stays far below the 65,535 packet ids, so that an id is never used twice at a time.
-constexpr std::array<Row, 30> kRows{{
+constexpr std::array<Row, 31> kRows{{
     {"--mode", &Options::mode_name, 0, 0,
      "pubsub, idle, connrate, retain, fetch, durable, drain or storm"},
-    {"--topology", &Options::topology_name, 0, 0, "pairs, fanout, fanin, shared or wild"},
+    {"--topology", &Options::topology_name, 0, 0, "pairs, fanout, fanin, shared, split or wild"},
     {"--host", &Options::host, 0, 0, "IPv4 address of the broker"},
     {"--port", &Options::port, 1, 65535, "port of the broker"},
     {"--pid", &Options::pid_list, 0, 0, "processes whose CPU time is taken, a,b,c"},
@@ -44,6 +44,7 @@ constexpr std::array<Row, 30> kRows{{
     {"--publishers", &Options::publishers, 1, 19000, "publishing connections"},
     {"--subscribers", &Options::subscribers, 1, 19000, "subscribing connections"},
     {"--window", &Options::window, 1, 20000, "closed loop: publishes under way a publisher"},
+    {"--answers-only", &Options::answers_only, 0, 1, "closed loop: do not wait for deliveries"},
     {"--rate", &Options::rate_per_second, 0, 1e7, "open loop: publishes a second, all together"},
     {"--singly", &Options::singly, 0, 1, "open loop: wait until the last one has arrived"},
     {"--count", &Options::count, 0, kMany, "messages or connects; 0: until --seconds"},
@@ -94,8 +95,9 @@ constexpr std::array<Row, 5> kKeptRows{{
 }};
 
 // These options are for storms, in which --rate counts connects.
-constexpr std::array<Row, 3> kStormRows{{
+constexpr std::array<Row, 4> kStormRows{{
     {"--ports", &Options::port_list, 0, 0, "clients spread over these, and retry at the next"},
+    {"--crossed", &Options::crossed, 0, 1, "1: pairs use every combination of two --ports"},
     {"--own-users", &Options::own_users, 0, 1, "1: each client adds its number to --user"},
     {"--receive-maximum", &Options::receive_maximum, 0, 65535, "MQTT 5; 0: no limit"},
 }};
@@ -230,11 +232,12 @@ std::string resolve(Options& options) {
        {"durable", Mode::kDurable},
        {"drain", Mode::kDrain},
        {"storm", Mode::kStorm}}};
-  static constexpr std::array<std::pair<std::string_view, Topology>, 5> kTopologies{
+  static constexpr std::array<std::pair<std::string_view, Topology>, 6> kTopologies{
       {{"pairs", Topology::kPairs},
        {"fanout", Topology::kFanout},
        {"fanin", Topology::kFanin},
        {"shared", Topology::kShared},
+       {"split", Topology::kSplit},
        {"wild", Topology::kWild}}};
   if (!pick(kModes, options.mode_name, options.mode)) {
     return "--mode: " + options.mode_name;

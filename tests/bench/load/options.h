@@ -8,7 +8,7 @@
 namespace godwit::bench {
 
 enum class Mode { kPubSub, kIdle, kConnectRate, kRetain, kFetch, kDurable, kDrain, kStorm };
-enum class Topology { kPairs, kFanout, kFanin, kShared, kWild };
+enum class Topology { kPairs, kFanout, kFanin, kShared, kSplit, kWild };
 enum class TransportKind { kTcp, kTls, kWs, kWss };
 // Decides whether a publisher's TLS record or WebSocket frame holds all packets of a turn, or one.
 enum class Records { kGathered, kSingle };
@@ -47,6 +47,8 @@ struct Options {
   std::uint32_t port = 1883;
   std::uint32_t subscriber_port = 0;  // 0 means the same as for the other clients.
   std::uint32_t protocol = 4;
+  // 1 spreads the subscribers over `ports` so that pairs use every combination of two ports.
+  std::uint32_t crossed = 0;
   std::uint32_t own_users = 0;
   std::uint32_t receive_maximum = 0;
   std::uint32_t qos = 0;
@@ -56,6 +58,8 @@ struct Options {
   // Closed loop: the number of publishes of one publisher that may be in flight (undelivered or, at
   // QoS 1 and 2, unacknowledged). Not used when rate_per_second is set.
   std::uint32_t window = 100;
+  // Closed loop of pubsub: 1 lets only unacknowledged publishes count in the window.
+  std::uint32_t answers_only = 0;
   // durable: the number of online subscribers; the others are offline.
   std::uint32_t online = 0;
   // durable, drain: 1 lets every other publisher publish at QoS 1 instead of `qos`.

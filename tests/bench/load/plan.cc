@@ -38,14 +38,16 @@ Plan::Plan(const Options& options, Ledger& ledger) : options_(options) {
   std::iota(everybody.begin(), everybody.end(), 0U);
   for (std::uint32_t publisher = 0; publisher < options.publishers; ++publisher) {
     const std::span<const std::uint32_t> all(everybody);
+    const bool split = options.topology == Topology::kSplit;
+    const std::uint32_t number = split ? publisher % options.subscribers : publisher;
     if (options.topology == Topology::kShared) {
       ledger.add_shared_stream(all);
     } else {
-      const bool pairs = options.topology == Topology::kPairs;
-      ledger.add_stream(pairs ? all.subspan(publisher, 1) : all);
+      const bool to_one = split || options.topology == Topology::kPairs;
+      ledger.add_stream(to_one ? all.subspan(number, 1) : all);
     }
     const bool shared_topic = options.topology == Topology::kFanout;
-    topics_.push_back(numbered_topic(shared_topic ? 0 : publisher));
+    topics_.push_back(numbered_topic(shared_topic ? 0 : number));
   }
 }
 
@@ -56,6 +58,7 @@ std::string Plan::numbered_topic(std::uint32_t number) const {
 std::vector<std::string> Plan::filters_of(std::uint32_t subscriber) const {
   switch (options_.topology) {
     case Topology::kPairs:
+    case Topology::kSplit:
       return {numbered_topic(subscriber)};
     case Topology::kFanout:
       return {numbered_topic(0)};

@@ -5,6 +5,7 @@
 //   fanout  every publisher on one topic, every subscriber on it
 //   fanin   every publisher on its own topic, every subscriber on all by `prefix/#`
 //   shared  every publisher on its own topic, all subscribers in one group that shares `prefix/#`
+//   split   every subscriber on its own topic, and the publishers divided evenly among these
 //   wild    random topics against a table of wildcard filters
 #pragma once
 

@@ -18,7 +18,10 @@ constexpr std::uint32_t kOpenLoopInFlight = 8192;
 }  // namespace
 
 PubSub::PubSub(const Options& options)
-    : options_(options), plan_(options, ledger_), fleet_(options, *this) {
+    : options_(options),
+      plan_(options, ledger_),
+      fleet_(options, *this),
+      shares_(options.subscribers) {
   const std::uint32_t window = options.rate_per_second > 0 ? kOpenLoopInFlight : options.window;
   // Subscribers come first, so that nothing is published before all of them listen.
   for (std::uint32_t i = 0; i < options.subscribers; ++i) {
@@ -201,6 +204,7 @@ void PubSub::on_publish(Connection& connection, const Publish& publish) {
   if (stage_ == Stage::kMeasure) {
     const std::uint64_t now = fleet_.transport().read_time_ns();
     latency_.add(now > stamp.sent_ns ? now - stamp.sent_ns : 0);
+    ++shares_[connection.index];
   }
   if (*arrival == Arrival::kDuplicate) {
     return;

@@ -93,6 +93,7 @@ class PubSub final : public FleetListener {
   Faults faults_;
   Sample begin_;
   Sample end_;
+  std::vector<std::uint64_t> shares_;  // The deliveries to each subscriber while it is measured.
   Histogram latency_;
   Histogram answer_time_;
 };

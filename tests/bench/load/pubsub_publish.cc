@@ -59,7 +59,8 @@ std::uint64_t PubSub::publish_due(std::uint64_t now) {
 // Runs the closed loop. Returns true if the publisher stopped only at the limit of one turn.
 bool PubSub::fill_window(Publisher& publisher, std::uint64_t now) {
   const std::uint64_t window = static_cast<std::uint64_t>(options_.window) * plan_.copies();
-  while (publisher.outstanding() < window && may_publish(publisher)) {
+  const bool answers_only = options_.answers_only != 0 && options_.qos > 0;
+  while ((answers_only || publisher.outstanding() < window) && may_publish(publisher)) {
     if (options_.count > 0 && totals_.sent >= options_.count) {
       return false;
     }

@@ -1,4 +1,7 @@
 // Prints the JSON line of a pubsub run. The harness reads these names.
+#include <algorithm>
+#include <numeric>
+
 #include "tests/bench/load/json_line.h"
 #include "tests/bench/load/pubsub.h"
 
@@ -12,6 +15,13 @@ void add_times(JsonLine& line, const std::string& name, const Histogram& times) 
   line.number(name + "_p99_us", times.percentile_us(0.99));
   line.number(name + "_p999_us", times.percentile_us(0.999));
   line.number(name + "_max_us", times.max_us());
+}
+
+void add_shares(JsonLine& line, const std::vector<std::uint64_t>& shares) {
+  const auto sum = std::accumulate(shares.begin(), shares.end(), std::uint64_t{0});
+  line.count("share_min", *std::min_element(shares.begin(), shares.end()));
+  line.count("share_max", *std::max_element(shares.begin(), shares.end()));
+  line.number("share_mean", per(static_cast<double>(sum), static_cast<double>(shares.size())));
 }
 
 }  // namespace
@@ -46,6 +56,11 @@ void PubSub::report() const {
   add_times(line, "latency", latency_);
   if (options_.qos > 0) {
     add_times(line, "answer", answer_time_);
+    const auto answered = static_cast<double>(end_.totals.answered - begin_.totals.answered);
+    line.number("answered_per_s", per(answered, elapsed));
+  }
+  if (options_.topology == Topology::kShared) {
+    add_shares(line, shares_);
   }
 
   line.count("sent", totals_.sent).count("answered", totals_.answered);

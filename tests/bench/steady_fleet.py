@@ -1,0 +1,23 @@
+"""Measures what devices cost that send seldom, beside version 0.3.0, and prints one table.
+
+  steady_fleet.py --loads telemetry-1000 --only this --set cluster.beat=off    for tuning
+  steady_fleet.py --peers --write                                              makes the table of docs/performance.md
+
+The options and the exit status are those of fleet.py.
+"""
+
+import sys
+
+import fleet
+from bench.costs import figures
+from bench.costs.loads import STEADY_LOADS
+from kit import released
+
+STEADY = fleet.Suite(
+    name="steady", release=released.THIRD_RELEASE, loads=STEADY_LOADS, loads_of_page=tuple(STEADY_LOADS),
+    columns=figures.STEADY_COLUMNS, seconds=10, warmup_seconds=2,
+    # Other clusters would make the measured one late, and a late node makes larger batches.
+    started_ahead=0)
+
+if __name__ == "__main__":
+    sys.exit(fleet.main(STEADY))
