@@ -45,7 +45,7 @@ target_link_libraries(bench_load PUBLIC OpenSSL::SSL OpenSSL::Crypto)
 add_executable(godwit_load load/main.cc)
 target_link_libraries(godwit_load PRIVATE bench_load)
 
-add_executable(floor_relay floor/main.cc floor/relay.cc floor/store.cc)
+add_executable(floor_relay floor/copies.cc floor/main.cc floor/relay.cc floor/store.cc)
 target_include_directories(floor_relay PRIVATE "${PROJECT_SOURCE_DIR}")
 target_link_libraries(floor_relay PRIVATE RocksDB::rocksdb-shared)
 # The floor is all of one piece: without it calls between its few functions are a tenth of the

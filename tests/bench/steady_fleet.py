@@ -9,15 +9,18 @@ The options and the exit status are those of fleet.py.
 import sys
 
 import fleet
-from bench.costs import figures
+from bench.costs import figures, others
 from bench.costs.loads import STEADY_LOADS
 from kit import released
+
+LOADS_OF_FLOOR = ("telemetry-200", "telemetry-1000")
 
 STEADY = fleet.Suite(
     name="steady", release=released.THIRD_RELEASE, loads=STEADY_LOADS, loads_of_page=tuple(STEADY_LOADS),
     columns=figures.STEADY_COLUMNS, seconds=10, warmup_seconds=2,
     # Other clusters would make the measured one late, and a late node makes larger batches.
-    started_ahead=0)
+    started_ahead=0,
+    floors=[others.steady(others.Floor, load) for load in LOADS_OF_FLOOR])
 
 if __name__ == "__main__":
     sys.exit(fleet.main(STEADY))

@@ -1,7 +1,8 @@
-"""Runs three nodes of RabbitMQ or NATS on loopback, and gives them a load of persistent sessions."""
+"""Runs three nodes of RabbitMQ, NATS or the floor on loopback, and gives them a load of persistent sessions."""
 
 import contextlib
 import dataclasses
+import functools
 import json
 import os
 import pathlib
@@ -12,7 +13,8 @@ import urllib.request
 from collections.abc import Callable, Sequence
 
 from bench.costs.figures import Figures
-from bench.costs.loads import PAIRS
+from bench.costs.loads import PAIRS, STEADY_LOADS
+from bench.costs.steady import BACKENDS, Traffic
 from bench.costs.traffic import Generators, reported
 from bench.harness import measure, procfs, programs
 from bench.harness.broker import Broker, BrokerFailed, PortSource
@@ -25,6 +27,8 @@ COPIES = 3
 START_SECONDS = 120
 # A message may be under way for a second here, so a short phase would consist of its edges.
 STEADY_SECONDS_MIN = 15
+# A broker may need minutes to make a queue for each device, or to work off a backlog.
+PATIENCE = {"concurrency": 4, "drain": 30, "limit": 600}
 
 RABBITMQ_CONF = """
 listeners.tcp = none
@@ -65,6 +69,7 @@ class Other:
         self._nodes: list[Broker] = []
         self._start_nodes()
         self.ports = self.subscriber_ports = self._nodes[0].ports
+        self.all_ports = ",".join(str(node.ports["tcp"]) for node in self._nodes)
         wait_until(self._accepts_a_client, "a CONNACK")
         self.pids = [pid for node in self._nodes for pid in procfs.descendants(node.pids[0])]
 
@@ -164,6 +169,25 @@ class Nats(Other):
                 for stream in account.get("stream_detail", ()) if stream["name"] == "$MQTT_msgs"]
 
 
+class Floor(Other):
+    """All clients use the first of its three processes."""
+
+    @classmethod
+    def prepare(cls) -> None:
+        cls.PROGRAM = programs.find_own("floor_relay", None)
+
+    @classmethod
+    def title(cls) -> str:
+        return "floor"
+
+    def _start_nodes(self) -> None:
+        self._nodes.append(self._start([str(self.PROGRAM), "@PORT@", "copies", "@DIR@"], {}, {}))
+
+    def copies(self) -> list[int]:
+        sizes = [file.stat().st_size for file in self._nodes[0].directory.glob("copy-*")]
+        return [sum(0 < size == max(sizes) for size in sizes)]
+
+
 def pairs(cluster: Other, generators: Generators) -> Figures:
     return reported(generators.load(cluster).run(seconds=max(generators.seconds, STEADY_SECONDS_MIN), **PAIRS))
 
@@ -184,3 +208,21 @@ class Comparison:
             if (copies := set(cluster.copies())) != {COPIES}:
                 raise BrokerFailed(f"its queues have {sorted(copies)} copies instead of {COPIES}")
         return figures
+
+
+def _without_a_group(traffic: Traffic, cluster: Other, generators: Generators) -> Figures:
+    """Each backend gets a fixed part of the devices, which needs no shared subscription."""
+    options = traffic.options(generators) | PATIENCE
+    if is_split := options["topology"] == "shared":
+        options["topology"] = "split"
+    cores: list[float] = []
+    result = generators.load(cluster).during(
+        lambda: cores.extend(procfs.cores_in_use(cluster.pids, traffic.seconds(generators))),
+        ports=cluster.all_ports, **options)
+    return traffic.figures(result, sum(cores), COPIES) | ({"split": BACKENDS} if is_split else {})
+
+
+def steady(kind: type[Other], load: str) -> Comparison:
+    traffic = STEADY_LOADS[load].measure
+    assert isinstance(traffic, Traffic), f"only Godwit can take the load {load}"
+    return Comparison(load, kind, functools.partial(_without_a_group, traffic))

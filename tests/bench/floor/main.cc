@@ -1,4 +1,5 @@
 // Usage: floor_relay PORT [turn|each], or floor_relay PORT turn DIRECTORY to store messages there.
+// With floor_relay PORT copies DIRECTORY, three processes store them.
 #include <signal.h>
 #include <sys/resource.h>
 
@@ -7,15 +8,18 @@
 #include <cstring>
 #include <memory>
 
+#include "tests/bench/floor/copies.h"
 #include "tests/bench/floor/relay.h"
+#include "tests/bench/floor/store.h"
 
 int main(int argc, char** argv) {
   using godwit::bench::Relay;
   const int port = argc >= 2 ? std::atoi(argv[1]) : 0;
   const bool each = argc == 3 && std::strcmp(argv[2], "each") == 0;
-  const bool turn = argc == 2 || (argc <= 4 && std::strcmp(argv[2], "turn") == 0);
-  if (port <= 0 || port > 65535 || (!each && !turn)) {
-    std::fputs("usage: floor_relay PORT [each|turn [DIRECTORY]]\n", stderr);
+  const bool turn = argc == 2 || (argc >= 3 && argc <= 4 && std::strcmp(argv[2], "turn") == 0);
+  const bool copies = argc == 4 && std::strcmp(argv[2], "copies") == 0;
+  if (port <= 0 || port > 65535 || (!each && !turn && !copies)) {
+    std::fputs("usage: floor_relay PORT [each|turn [DIRECTORY]|copies DIRECTORY]\n", stderr);
     return 2;
   }
   rlimit files{};
@@ -24,7 +28,12 @@ int main(int argc, char** argv) {
     ::setrlimit(RLIMIT_NOFILE, &files);
   }
   ::signal(SIGPIPE, SIG_IGN);
-  const auto store = argc == 4 ? std::make_unique<godwit::bench::Store>(argv[3]) : nullptr;
+  std::unique_ptr<godwit::bench::Keeper> store;
+  if (copies) {
+    store = std::make_unique<godwit::bench::Copies>(argv[3]);
+  } else if (argc == 4) {
+    store = std::make_unique<godwit::bench::Store>(argv[3]);
+  }
   Relay relay(each ? Relay::Sending::kEach : Relay::Sending::kPerTurn, store.get());
   if (!relay.listen(static_cast<std::uint16_t>(port))) {
     std::perror("floor_relay: listen");

@@ -39,7 +39,7 @@ bool watch(int epoll, int operation, int fd, std::uint32_t events, void* owner) 
 
 }  // namespace
 
-Relay::Relay(Sending sending, Store* store)
+Relay::Relay(Sending sending, Keeper* store)
     : sending_(sending),
       store_(store),
       epoll_(::epoll_create1(EPOLL_CLOEXEC)),

@@ -14,7 +14,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "tests/bench/floor/store.h"
+#include "tests/bench/floor/keeper.h"
 
 namespace godwit::bench {
 
@@ -26,7 +26,7 @@ class Relay {
   };
 
   // The store, if any, outlives the relay and needs kPerTurn.
-  Relay(Sending sending, Store* store);
+  Relay(Sending sending, Keeper* store);
 
   // Listens on 127.0.0.1. Returns false if the port is taken.
   bool listen(std::uint16_t port);
@@ -78,7 +78,7 @@ class Relay {
   void watch_writable(Client& client, bool on);
 
   Sending sending_;
-  Store* store_;
+  Keeper* store_;
   int epoll_ = -1;
   int listener_ = -1;
   Buffer input_;

@@ -11,6 +11,8 @@
 #include <string>
 #include <vector>
 
+#include "tests/bench/floor/keeper.h"
+
 namespace rocksdb {
 class ColumnFamilyHandle;
 class DB;
@@ -19,17 +21,15 @@ class WriteBatch;
 
 namespace godwit::bench {
 
-// Thread: the relay's thread. Any error ends the process.
-class Store {
+class Store final : public Keeper {
  public:
   explicit Store(const std::string& directory);
-  ~Store();
+  ~Store() override;
   Store(const Store&) = delete;
   Store& operator=(const Store&) = delete;
 
-  // Stores a publish, which must not be answered before commit(). `waits`: it is not delivered yet.
-  void keep(std::span<const std::uint8_t> publish, bool waits);
-  void commit();
+  void keep(std::span<const std::uint8_t> publish, bool waits) override;
+  void commit() override;
 
  private:
   using Clock = std::chrono::steady_clock;
