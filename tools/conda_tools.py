@@ -1,4 +1,4 @@
-"""Finds the programs of Kubernetes that Debian 12 lacks, and installs them from conda-forge.
+"""Finds the programs of Kubernetes and the bench that Debian 12 lacks, and installs them from conda-forge.
 
 Each package gets a folder below build/conda. Without micromamba, a program in PATH is taken.
 """
@@ -21,15 +21,21 @@ PACKAGES = {
     "kubectl": f"kubernetes-client={KUBERNETES}",
     "kubelet": f"kubernetes-node={KUBERNETES}",
 }
+RABBITMQ = "rabbitmq-server=4.2.5"  # Only `./dev bench steady --peers` needs it.
+
+
+def install(package: str, name: str) -> pathlib.Path:
+    """Returns the place of a package's program. It is not there if the installation has failed."""
+    prefix = TOP / "build" / "conda" / package.replace("=", "-")
+    program = prefix / "bin" / name
+    if not program.exists() and shutil.which("micromamba"):
+        subprocess.run(["micromamba", "create", "--quiet", "--yes", "--prefix", str(prefix),
+                        "--channel", "conda-forge", package], check=False)
+    return program
 
 
 @functools.cache
 def find(name: str) -> pathlib.Path | None:
     """Returns the path of a program, or None if it cannot be had."""
-    prefix = TOP / "build" / "conda" / PACKAGES[name].replace("=", "-")
-    program = prefix / "bin" / name
-    if not program.exists() and shutil.which("micromamba"):
-        subprocess.run(["micromamba", "create", "--quiet", "--yes", "--prefix", str(prefix),
-                        "--channel", "conda-forge", PACKAGES[name]], check=False)
-    found = shutil.which(str(program)) or shutil.which(name)
+    found = shutil.which(str(install(PACKAGES[name], name))) or shutil.which(name)
     return pathlib.Path(found) if found else None

@@ -14,12 +14,14 @@ from bench.costs.loads import STEADY_LOADS
 from kit import released
 
 LOADS_OF_FLOOR = ("telemetry-200", "telemetry-1000")
+LOADS_OF_RABBITMQ = (*LOADS_OF_FLOOR, "telemetry-5000", "commands-beat", "narrow-200", "narrow-8000", "waiting")
 
 STEADY = fleet.Suite(
     name="steady", release=released.THIRD_RELEASE, loads=STEADY_LOADS, loads_of_page=tuple(STEADY_LOADS),
     columns=figures.STEADY_COLUMNS, seconds=10, warmup_seconds=2,
     # Other clusters would make the measured one late, and a late node makes larger batches.
     started_ahead=0,
+    peers=[others.steady(others.RabbitMq4, load) for load in LOADS_OF_RABBITMQ],
     floors=[others.steady(others.Floor, load) for load in LOADS_OF_FLOOR])
 
 if __name__ == "__main__":

@@ -8,7 +8,7 @@ import time
 import unittest
 
 import fleet
-from bench.costs import figures, steady
+from bench.costs import figures, others, steady
 from bench.costs.figures import RELEASED, THIS
 from bench.costs.nodes import Nodes
 from bench.costs.traffic import Generators
@@ -79,6 +79,13 @@ class RunTest(unittest.TestCase):
     def test_a_node_alone_gets_the_beat_and_nothing_else_of_a_cluster(self) -> None:
         with contextlib.closing(Nodes(GODWIT, PortSource(), 1, ["cluster.beat=5"])) as nodes:
             self.assertEqual([word for word in nodes.home.command if word.startswith("cluster.")], ["cluster.beat=5"])
+
+    def test_floor_and_peers_take_only_the_chosen_loads(self) -> None:
+        for words, kinds in (("telemetry-200", [others.Floor]), ("telemetry-200 --only this", []),
+                             ("telemetry-200 --peers", [others.Floor, others.RabbitMq4]),
+                             ("waiting,idle-nine --peers", [others.RabbitMq4])):
+            arguments = fleet.parse(["--loads", *words.split()], STEADY)
+            self.assertEqual([one.kind for one in STEADY.comparisons(arguments)], kinds, words)
 
     def test_wrong_options_are_refused(self) -> None:
         for words in ("--loads thin", "--set beat", "--set =1", "--write --set cluster.beat=5"):

@@ -12,6 +12,7 @@ import subprocess
 import urllib.request
 from collections.abc import Callable, Sequence
 
+import conda_tools
 from bench.costs.figures import Figures
 from bench.costs.loads import PAIRS, STEADY_LOADS
 from bench.costs.steady import BACKENDS, Traffic
@@ -35,7 +36,7 @@ listeners.tcp = none
 mqtt.listeners.tcp.1 = 127.0.0.1:@PORT@
 mqtt.tcp_listen_options.nodelay = true
 mqtt.durable_queue_type = quorum
-mqtt.prefetch = 64
+mqtt.prefetch = {prefetch}
 queue_leader_locator = balanced
 cluster_formation.peer_discovery_backend = classic_config
 cluster_formation.classic_config.nodes.1 = rabbit0@localhost
@@ -109,8 +110,9 @@ class Other:
 class RabbitMq(Other):
     # The script in PATH would change to the user and the folders of the system's service.
     PROGRAM = pathlib.Path("/usr/lib/rabbitmq/bin/rabbitmq-server")
+    PATH = os.defpath  # Erlang is found here.
     NODES = COPIES
-    FILES = {"rabbitmq.conf": RABBITMQ_CONF, "plugins": "[rabbitmq_mqtt]."}
+    FILES = {"rabbitmq.conf": RABBITMQ_CONF.format(prefetch=64), "plugins": "[rabbitmq_mqtt]."}
 
     @classmethod
     def title(cls) -> str:
@@ -118,12 +120,12 @@ class RabbitMq(Other):
 
     def _start_nodes(self) -> None:
         # The daemon that Erlang starts by itself would listen everywhere, and stay.
-        names = self._start(["epmd", "-address", "127.0.0.1", "-port", "@PORT@"], {}, {})
+        names = self._start(["env", f"PATH={self.PATH}", "epmd", "-address", "127.0.0.1", "-port", "@PORT@"], {}, {})
         cookie = pathlib.Path(f"{names.directory}/.erlang.cookie")
         cookie.write_text(secrets.token_hex(16))
         cookie.chmod(0o400)
         self._environment = [
-            "env", "-i", f"PATH={os.defpath}", "LANG=C.UTF-8", f"HOME={names.directory}", f"ERL_FLAGS={ERLANG_FLAGS}",
+            "env", "-i", f"PATH={self.PATH}", "LANG=C.UTF-8", f"HOME={names.directory}", f"ERL_FLAGS={ERLANG_FLAGS}",
             f"ERL_EPMD_PORT={names.ports['tcp']}", f"RABBITMQ_CONF_ENV_FILE={names.directory}/none"]
         for number in range(self.NODES):
             own = [f"NODENAME=rabbit{number}@localhost", "DIST_PORT=@PORT2@", "CONFIG_FILE=@DIR@/rabbitmq.conf",
@@ -140,6 +142,23 @@ class RabbitMq(Other):
 
     def copies(self) -> list[int]:
         return [len(queue["members"]) for queue in self.queues("members")]
+
+
+class RabbitMq4(RabbitMq):
+    # Four backends take all messages, so a small window would make every load a narrow one.
+    FILES = RabbitMq.FILES | {"rabbitmq.conf": RABBITMQ_CONF.format(prefetch=1000)}
+
+    @classmethod
+    def prepare(cls) -> None:
+        wrapper = conda_tools.install(conda_tools.RABBITMQ, "rabbitmq-server")
+        if not wrapper.exists():
+            raise programs.Missing(f"--peers needs micromamba, to install {conda_tools.RABBITMQ} from conda-forge")
+        cls.PROGRAM = wrapper.parents[1] / "lib" / "rabbitmq" / "sbin" / wrapper.name
+        cls.PATH = f"{wrapper.parent}:{os.defpath}"
+
+    @classmethod
+    def title(cls) -> str:
+        return f"RabbitMQ {conda_tools.RABBITMQ.partition('=')[2]}"
 
 
 class Nats(Other):
