@@ -12,6 +12,7 @@
 #include "base/telemetry/log.h"
 #include "base/time.h"
 #include "broker/connector/definition.h"
+#include "broker/front/common/beat_settings.h"
 #include "broker/front/common/queue_rules.h"
 #include "broker/front/common/rates/rate_plan.h"
 #include "broker/login/definition.h"
@@ -257,6 +258,8 @@ struct Config {
   std::uint32_t auto_millicores_max = 0;  // 0 sets no bound.
   PlacementRule connection_placement = PlacementRule::kGather;
   std::uint32_t gather_connections_max = 256;
+  front::BeatMode beat = front::BeatMode::kAuto;
+  std::uint32_t beat_milliseconds = 10;
   std::uint32_t sys_interval_seconds = 10;  // 0: $SYS is not published.
   std::uint32_t drain_seconds = 10;
   std::string default_bind = ListenerConfig().bind;

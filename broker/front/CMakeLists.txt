@@ -27,7 +27,7 @@ add_room(front
           retained/retained_reads.cc retained/retained_to_shard.cc retained/way_waits.cc
           retained/owed_reads.cc
           shards/message_bytes.cc shards/pending_acks.cc shards/pending_retained.cc
-          shards/shard_link.cc shards/shard_publisher.cc
+          shards/beat.cc shards/shard_link.cc shards/shard_publisher.cc
           state/client_events.cc state/connect_packet.cc state/connection.cc state/connector_peer.cc state/session_table.cc
           state/topic_aliases.cc state/write_buffer.cc
   HEADERS dispatch.h front.h parts.h
@@ -61,6 +61,7 @@ add_room(front
           retained/retained.h retained/retained_home.h retained/retained_quota.h
           retained/way_waits.h
           shards/held_leases.h shards/message_bytes.h shards/pending_acks.h
+          common/beat_settings.h shards/beat.h
           shards/pending_retained.h shards/shard_link.h shards/shard_port.h shards/shard_publisher.h
           shards/when_done.h shards/stamps.h shards/drain_calls.h
           state/client_events.h state/closings.h state/connect_packet.h state/connection.h state/connector_peer.h

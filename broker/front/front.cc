@@ -138,6 +138,7 @@ void Front::written(ConnectionIndex index, std::size_t count, Turn& turn) {
   Connection& connection = parts_->connections.at(index);
   const bool was_full = parts_->output_is_full(connection);
   parts_->wire.written(connection, count);
+  Beat::written(connection, turn.now);
   SessionSlot* slot = connection.slot();
   if (slot == nullptr) {
     return;
@@ -303,7 +304,7 @@ Instant Front::next_deadline() const {
                   parts_->admission.next_deadline(), parts_->large_publishes.next_deadline(),
                   parts_->event_publisher.next_deadline(), parts_->lease_guard.next_deadline(),
                   parts_->throttle.next_deadline(), parts_->way_waits.next_deadline(),
-                  parts_->stop_rounds.next_deadline());
+                  parts_->stop_rounds.next_deadline(), parts_->beat.next_deadline());
 }
 
 void Front::set_policy(const access::Policy& policy, Turn& turn) {
@@ -377,7 +378,11 @@ Effects& Front::effects() {
   return parts_->wire.effects();
 }
 std::vector<MailBatch>& Front::outgoing() { return parts_->mailroom.batches(); }
-records::ShardMail& Front::shard_mail() { return parts_->link.mail(); }
+records::ShardMail& Front::shard_mail() {
+  parts_->beat.sort(parts_->link.mail(), parts_->stopping || parts_->pending_acks.take_hurry(),
+                    parts_->turn_time);
+  return parts_->link.mail();
+}
 const WriteBuffer& Front::write_buffer(ConnectionIndex index) const {
   const Connection& connection = at(index);
   return connection.is_suspended ? parts_->no_output : connection.write_buffer;

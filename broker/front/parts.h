@@ -129,6 +129,7 @@ struct Front::Parts {
   RouteWait route_wait;
   Admission admission;
   ShardLink link;
+  Beat beat;
   DrainCalls drain_calls{settings, link, mailroom};
   PendingRetained pending_retained;
   ShardPublisher shards;

@@ -8,7 +8,7 @@ add_room(records
           session_event.h shard_mail.h commands/itinerary.h
           commands/dead_letter.h
           commands/command.h commands/command_codec.h commands/command_proto.h
-          peers/group_hint.h peers/node_status.h peers/outline.h peers/witness.h
+          peers/command_check.h peers/group_hint.h peers/node_status.h peers/outline.h peers/witness.h
           peers/peer_batch.h peers/peer_batch_codec.h peers/outage.h
           protobuf/field_reader.h protobuf/proto_bytes.h protobuf/scratch.h
           rows/keys.h rows/packed.h rows/row.h rows/row_codec.h

@@ -112,6 +112,8 @@ struct Delivery {
   std::vector<std::uint32_t> identifiers;  // Subscription Identifiers.
   ByteView record;                         // The message record.
   ShardTime time;                          // The record's lifetime counts from this time.
+  bool acks_have_time = false;             // Nothing waits for room in the window.
+  bool is_counted_by_group = false;        // This field is not sent to other nodes.
 };
 
 }  // namespace godwit::records

@@ -11,6 +11,7 @@ void ShardMail::clear() {
   routes_heard.clear();
   node_routes.clear();
   full_members.clear();
+  members_here.clear();
   node_barriers.clear();
   retained_barriers.clear();
   given_up.clear();

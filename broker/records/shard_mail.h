@@ -35,6 +35,7 @@ struct Request {
   Token token;
   Command command;
   Instant until = kNever;  // From then on the request is abandoned or out of date.
+  bool has_time = false;   // It may wait for company on its way to another node.
 };
 
 // A message for a shard's persistent sessions (at QoS 1 or 2), or for its retained messages.
@@ -51,6 +52,8 @@ struct Publish {
   bool is_acknowledged = false;  // Its publisher has a PUBACK, so it is never given up (P-16).
   std::optional<ConnectionNumber> connection = {};  // A refusal closes this connection.
   Author author = {};
+  // The number of the beat for which it has waited, or 0 (front/shards/beat.h).
+  std::uint64_t beat = 0;
 };
 
 // Tells a front in a cluster that it has been sent every route of a shard up to this log index, or
@@ -80,6 +83,16 @@ struct FullMembers {
   TenantId tenant;
   std::string filter;
   std::uint32_t count = 0;
+};
+// On a single node, a front reports each connected member of a shared group.
+struct MemberHere {
+  GroupId group;
+  std::uint64_t member = 0;  // It tells the session from all others of the process.
+  bool has_left = false;
+  // The texts are empty unless the session is in a shard, and takes any message of the group.
+  ShardId shard = {};
+  std::string client_id = {};
+  std::string filter = {};
 };
 // Done answers this barrier when all fronts of every other reachable node know the routes that were
 // sent before it.
@@ -143,6 +156,7 @@ struct ShardMail {
   std::vector<RoutesTold> routes_heard;
   std::vector<NodeRoute> node_routes;
   std::vector<FullMembers> full_members;
+  std::vector<MemberHere> members_here;
   std::vector<NodeBarrier> node_barriers;
   std::vector<RetainedBarrier> retained_barriers;
   std::vector<GivenUp> given_up;
@@ -151,8 +165,8 @@ struct ShardMail {
   [[nodiscard]] bool empty() const {
     return publishes.empty() && node_publishes.empty() && clients_left.empty() &&
            requests.empty() && routes_heard.empty() && node_routes.empty() &&
-           full_members.empty() && node_barriers.empty() && retained_barriers.empty() &&
-           given_up.empty() && payloads.empty();
+           full_members.empty() && members_here.empty() && node_barriers.empty() &&
+           retained_barriers.empty() && given_up.empty() && payloads.empty();
   }
   // Keeps the memory.
   void clear();
@@ -170,6 +184,7 @@ enum class Refusal : std::uint8_t {
 struct Done {
   Token token;
   bool is_extended = false;  // The publish may have more destinations than its front named.
+  bool has_time = false;     // As in Request.
 };
 struct Refused {
   Token token;

@@ -128,7 +128,7 @@ void SharedGroup::set_present(std::uint32_t index, bool is_present) {
   }
 }
 
-void SharedGroup::add_credit(const SharedMember& member, std::uint16_t credit) {
+void SharedGroup::add_credit(const SharedMember& member, std::int32_t credit) {
   const auto index = find(member);
   if (!index || !connected_.contains(*index)) {
     return;

@@ -72,8 +72,8 @@ class SharedGroup {
   void set_full(const SharedMember& member);
   // Records that the access rights of some members may have changed.
   void rights_changed() { ++version_; }
-  // Records that the member has finished `credit` messages.
-  void add_credit(const SharedMember& member, std::uint16_t credit);
+  // Records that the member has finished `credit` messages, or has got some if that is negative.
+  void add_credit(const SharedMember& member, std::int32_t credit);
 
   // Returns a connected member for a QoS 0 message; none if no member is connected.
   [[nodiscard]] std::optional<SharedMember> choose(ShareStrategy strategy, std::uint64_t hash);

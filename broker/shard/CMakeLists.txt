@@ -2,7 +2,7 @@ add_room(shard
   SOURCES shard.cc commands/attachments.cc commands/messages.cc
           commands/retained.cc commands/sessions.cc
           delivery/dead_letters.cc delivery/full_queue.cc delivery/groups.cc delivery/group_members.cc
-          delivery/group_delivery.cc delivery/session_delivery.cc delivery/copies.cc
+          delivery/group_delivery.cc delivery/session_delivery.cc delivery/copies.cc delivery/straight_messages.cc
           delivery/itineraries.cc
           maintenance/change_mode.cc maintenance/directory.cc maintenance/split.cc
           state/bodies.cc state/lanes.cc state/members.cc state/outboxes.cc state/queue.cc
@@ -11,7 +11,7 @@ add_room(shard
           store/payload_rows.cc store/payload_uses.cc store/state_reader.cc store/state_writer.cc
   HEADERS effects.h mutant.h shard.h
           delivery/dead_letters.h delivery/full_queue.h
-          delivery/session_delivery.h maintenance/change_mode.h maintenance/directory.h
+          delivery/straight_messages.h delivery/session_delivery.h maintenance/change_mode.h maintenance/directory.h
           delivery/current_entry.h delivery/copies.h delivery/itineraries.h delivery/groups.h
           maintenance/split.h
           state/bodies.h state/durable_session.h state/lanes.h state/members.h state/outboxes.h

@@ -66,6 +66,7 @@ enum class Mutant : std::uint32_t {
   kOlderLiveHides = 714,         // A live message hides a newer retained one from a read.
   kSupersededComesBack = 715,    // A late value at QoS 0 replaces the write that has reacted to it.
   kAllRoutesAreClean = 725,      // Publishes leave out the persistent sessions of a lost shard too.
+  kQueuedStraightIsLost = 740,   // A member drops the straight messages that it should give back.
 };
 
 }  // namespace godwit::shard

@@ -71,6 +71,9 @@ Result<void, ApplyError> Shard::load() {
   sessions_.for_each([&](DurableSession& session) {
     session.awaits_wills = wills_.has_any_of(session.row.tenant, session.row.client_id);
     letters_.load(session);
+    if (session.row.straight.queued > 0) {
+      delivery_.straight().watch(session);
+    }
     if (!session.row.formers.empty()) {
       taken_over_.insert(session.number);
     }
@@ -122,6 +125,7 @@ Result<void, ApplyError> Shard::apply(std::uint64_t index, ByteView bytes, Effec
   }
   groups_.tell_finished(false);
   drop_slice();
+  delivery_.straight().give_up_overdue();
   // Follow-up work goes to the log now: memory is lost on restart, and the chain may be long.
   groups_.tell_crowding();
   for (const records::QueuedMessage& unwanted : delivery_.take_unwanted()) {
@@ -189,6 +193,9 @@ std::optional<ShardTime> Shard::next_deadline() const {
   std::optional<ShardTime> next = wills_.next_due();
   if (!expiries_.empty()) {
     next = std::min(next.value_or(ShardTime::max()), expiries_.first().first);
+  }
+  if (const auto due = delivery_.straight().next_deadline()) {
+    next = std::min(next.value_or(ShardTime::max()), *due);
   }
   return next;
 }

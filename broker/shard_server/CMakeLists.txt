@@ -33,7 +33,7 @@ add_room(shard_server
           backup/backup_check.h backup/backup_format.h backup/backup_intake.h backup/backup_rows.h
           backup/backup_source.h backup/backup_window.h backup/backup_calls.h backup/backup_cut.h
           backup/backup_gatherer.h backup/backup_holder.h backup/more_shards.h backup/shard_replay.h
-          client/group_way.h client/lane.h client/refused_connections.h client/namesakes.h client/shard_client.h
+          client/beat_turns.h client/group_way.h client/lane.h client/refused_connections.h client/namesakes.h client/shard_client.h
           common/busy_shards.h common/command_size.h common/first_number.h common/leases.h common/mutant.h common/probe.h
           common/refused_publishers.h common/request.h common/settings.h common/witnesses.h
           leader/attached_processes.h leader/entry_times.h leader/leader_rules.h leader/leadership.h
@@ -54,7 +54,7 @@ add_room(shard_server
           server/answer_router.h server/batch_exchange.h server/lane_exchange.h
           server/leader_balancer.h server/leases/lease_exchange.h server/local_shards.h
           server/routes/drains.h server/routes/group_exchange.h server/routes/group_hints.h
-          server/membership_driver.h server/leading/performer.h server/leading/proposer.h
+          server/membership_driver.h server/leading/gathering.h server/leading/performer.h server/leading/proposer.h
           server/routes/outline_exchange.h server/routes/retained_barriers.h
           server/routes/witness_exchange.h server/storage/route_sources.h
           server/routes/topic_reads.h

@@ -9,7 +9,8 @@ namespace godwit::shard_server {
 // Adds the delays with which a node saves entries, frames and rows (ADR 0036).
 [[nodiscard]] inline ServerLimits with_delays(ServerLimits limits) {
   limits.busy_save_factor = 5;
-  limits.ack_delay = std::chrono::milliseconds(100);
+  limits.ack_delay = std::chrono::milliseconds(150);
+  limits.link_delay = std::chrono::milliseconds(100);
   limits.round_entries = 4;
   limits.round_delay = std::chrono::milliseconds(100);
   return limits;

@@ -53,6 +53,7 @@ enum class Feature : std::uint8_t {
   kFiveCopies,
   kLostShards,
   kFoundingTimes,
+  kStraightToAll,
 };
 
 struct FeatureRow {
@@ -82,6 +83,8 @@ inline constexpr auto kFeatures = std::to_array<FeatureRow>({
     {Feature::kFiveCopies, 4, "Five copies of each shard"},
     {Feature::kLostShards, 4, "Wills, restarts and exclusions beside a shard without a majority"},
     {Feature::kFoundingTimes, 4, "Clusters that yield to an older one"},
+    {Feature::kStraightToAll, 4,
+     "Messages that go straight to narrow members, or on a single node"},
 });
 
 [[nodiscard]] constexpr const FeatureRow& row_of(Feature feature) {

@@ -51,6 +51,8 @@ inline constexpr std::string_view kChoices<NodeRole>[] = {"storage", "edge"};
 template <>
 inline constexpr std::string_view kChoices<DefaultThreads>[] = {"few", "auto"};
 template <>
+inline constexpr std::string_view kChoices<front::BeatMode>[] = {"auto", "fixed", "off"};
+template <>
 inline constexpr std::string_view kChoices<connector::Kind>[] = {"mqtt", "webhook", "postgresql",
                                                                  "kafka", "rabbitmq"};
 template <>

@@ -71,6 +71,24 @@ constexpr std::array kGeneralRows = {
         .field = OPTION_FIELD(config.gather_connections_max),
     },
     Option{
+        .name = "beat",
+        .type = OptionType::kChoice,
+        .choices = "auto fixed off",
+        .help = "Whether the QoS 1 publishes of clients that send seldom wait for the next beat, "
+                "so that they are stored together. `auto`: only while the node gets more than "
+                "one of them in a beat. `fixed`: always.",
+        .field = OPTION_FIELD(config.beat),
+    },
+    Option{
+        .name = "beat_milliseconds",
+        .type = OptionType::kInteger,
+        .min = 5,
+        .max = 100,
+        .help = "The time between two beats. A longer one saves CPU time, and delays the PUBACK "
+                "and the delivery. Give all nodes the same.",
+        .field = OPTION_FIELD(config.beat_milliseconds),
+    },
+    Option{
         .name = "sys_interval_seconds",
         .type = OptionType::kSeconds,
         .min = 0,

@@ -48,6 +48,7 @@ enum class Mutant : std::uint32_t {
   kReadsLostShard = 734,      // A read takes the values of a lost shard as this node has them.
   kForgetsLostShard = 735,    // A read never gets the values of a shard that was down.
   kPubrecsSwap = 739,         // A PUBREC overtakes one whose reply was lost between nodes.
+  kOvertakesHeld = 741,       // A publish overtakes those of its lane that wait for the beat.
 };
 
 }  // namespace godwit::front

@@ -16,6 +16,7 @@
 #include "base/telemetry/metrics.h"
 #include "broker/access/authentication/logins.h"
 #include "broker/access/bans.h"
+#include "broker/front/common/beat_settings.h"
 #include "broker/front/common/memory_use.h"
 #include "broker/front/common/offers.h"
 #include "broker/front/common/queue_rules.h"
@@ -80,6 +81,7 @@ struct ShardSettings {
   // The routes to shards and other nodes. They are required, and outlive the front.
   routing::ProcessRoutes* routes = nullptr;
 
+  [[nodiscard]] bool is_alone_on_disk() const { return !is_clustered && !is_in_memory; }
   [[nodiscard]] bool is_too_large(std::size_t payload_bytes, std::size_t other_bytes) const {
     return payload_bytes + other_bytes > record_bytes_max &&
            (!sends_pieces || other_bytes > record_bytes_max ||
@@ -151,6 +153,7 @@ struct FrontSettings {
   std::function<bool()> leaders_go_by_user = nullptr;
   // All fronts of a node have the same object. A front without one makes its own.
   std::shared_ptr<RetainedWrites> retained_writes = nullptr;
+  BeatSettings beat = {};
 
   [[nodiscard]] std::string_view listener_name(std::uint16_t number) const {
     return number < listener_names.size() ? listener_names[number] : std::string_view();

@@ -9,6 +9,9 @@ void SessionEnd::end(SessionSlot& slot) {
   const bool is_publishing =
       needs_.pending_acks.may_be_unsafe(connection) ||
       (slot.in_shard != nullptr && slot.in_shard->has_retained && !needs_.pending_retained.empty());
+  if (is_publishing) {
+    needs_.pending_acks.hurry();  // P-22: neither its will nor its next connection may overtake.
+  }
   connection.state = Closed{};
   needs_.pending_acks.forget_fanout(connection);
   if (slot.in_shard != nullptr) {

@@ -109,6 +109,7 @@ struct ShareUpdate {
     kFull,        // The member has no room, and is only a last resort.
     kDisconnected,
     kCredit,
+    kDebit,  // The member has got a message that has not passed the home.
     kRights  // The member's rights to see messages have changed.
   };
   Kind kind = Kind::kJoin;

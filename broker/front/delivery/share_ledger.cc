@@ -100,7 +100,7 @@ void ShareLedger::tell(ShareUpdate::Kind kind, SessionSlot& slot, std::uint16_t 
                                  .member = member(slot, share),
                                  .window = slot.session.window.limit(),
                                  .count = credit ? membership.released : held});
-  if (kind != ShareUpdate::Kind::kRights) {
+  if (kind != ShareUpdate::Kind::kRights && kind != ShareUpdate::Kind::kDebit) {
     membership.released = 0;
   }
 }

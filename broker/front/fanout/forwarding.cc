@@ -256,7 +256,8 @@ records::Destinations Forwarding::leave_to_shard(const mqtt::Publish& publish,
 // `sends_pieces` stands for a cluster at feature level 3.
 bool Forwarding::may_go_straight(const mqtt::Publish& publish) const {
   constexpr std::size_t kGroupsApartMax = 8;  // Each group costs a copy of the message.
-  return !named_.empty() && needs_.settings.shards.sends_pieces &&
+  return !named_.empty() &&
+         (needs_.settings.shards.sends_pieces || needs_.settings.shards.is_alone_on_disk()) &&
          needs_.settings.share_strategy == routing::ShareStrategy::kRoundRobin &&
          publish.qos == mqtt::Qos::kAtLeastOnce && !publish.retain &&
          named().size() <= kGroupsApartMax && !named().contains(records::kMatchingGroups);
@@ -306,6 +307,9 @@ bool Forwarding::hand_to_shards(const mqtt::Publish& publish, const mqtt::Publis
   }
   std::uint64_t pending_ack = 0;
   if (waits != nullptr) {
+    if (publish.qos == mqtt::Qos::kAtLeastOnce && !publish.retain) {
+      from.beat = needs_.beat.admit(*waits, source.received);
+    }
     pending_ack = needs_.pending_acks.add(
         *waits, {.type = publish.qos == mqtt::Qos::kAtLeastOnce ? mqtt::PacketType::kPuback
                                                                 : mqtt::PacketType::kPubrec,

@@ -12,6 +12,7 @@
 #include "broker/front/fanout/shared/group_nodes.h"
 #include "broker/front/fanout/shared/shared_subscriptions.h"
 #include "broker/front/retained/way_waits.h"
+#include "broker/front/shards/beat.h"
 #include "broker/front/shards/held_leases.h"
 #include "broker/front/shards/pending_acks.h"
 #include "broker/front/shards/shard_publisher.h"
@@ -33,6 +34,7 @@ class Forwarding {
     ShardPublisher& shards;
     PendingAcks& pending_acks;
     WayWaits& way_waits;
+    Beat& beat;
     FrontProbe& probe;
   };
   explicit Forwarding(const Needs& needs) : needs_(needs) {}

@@ -37,6 +37,26 @@ bool has_two_ways(const SessionSlot& slot, mqtt::TopicFilter filter) {
   return slot.is_durable() && !filter.is_shared() && !planted(Mutant::kClosesOldWayAtOnce);
 }
 
+// Tells the shard server of a single node whether messages may go straight to a member (P-11).
+// Without a filter, the member leaves.
+void report_member(ShardLink& link, const FrontSettings& settings, SessionSlot& slot,
+                   std::optional<mqtt::TopicFilter> filter, std::uint16_t number) {
+  if (!settings.shards.is_alone_on_disk()) {
+    return;
+  }
+  const session::Share& share = slot.session.shares.at(number);
+  records::MemberHere& here = link.mail().members_here.emplace_back(records::MemberHere{
+      records::GroupId(share.group),
+      std::uint64_t{settings.self.value()} << 32U | slot.subscriber.value(), !filter});
+  if (filter && slot.is_durable() && share.qos != mqtt::Qos::kAtMostOnce &&
+      share.all_topics_allowed && slot.connection != nullptr && !slot.connection->is_local &&
+      slot.connection->maximum_packet_size > records::kRecordBytesMax) {
+    here.shard = slot.in_shard->shard;
+    here.client_id = slot.session.key.client_id.view();
+    here.filter = filter->text();
+  }
+}
+
 }  // namespace
 
 bool Subscriptions::add(SessionSlot& slot, const mqtt::FilterRequest& request,
@@ -172,6 +192,7 @@ bool Subscriptions::add_shared(SessionSlot& slot, const mqtt::FilterRequest& req
   share.retain_as_published = request.options.retain_as_published;
   share.all_topics_allowed = allowed == access::FilterAccess::kAll;
   share.identifier = identifier;
+  report_member(*link_, *settings_, slot, request.filter, number);
   return is_new;
 }
 
@@ -254,6 +275,7 @@ void Subscriptions::take_out_shared(SessionSlot& slot, mqtt::TopicFilter filter,
   if (!slot.session.shares.at(share).is_barred) {
     link_->tell_nodes(slot.session.key.tenant, filter.text(), mqtt::Qos::kAtMostOnce, false);
   }
+  report_member(*link_, *settings_, slot, std::nullopt, share);
   shared_->leave(slot, share);
   probe_->subscription_bytes_changed(-shared_cost(filter));
   count(slot, -1);
@@ -280,6 +302,7 @@ void Subscriptions::authorize_shared(SessionSlot& slot, mqtt::TopicFilter filter
   const session::Share& share = slot.session.shares.at(number);
   const bool has_changed = share.is_barred != is_barred;
   shared_->authorize(slot, number, allowed == access::FilterAccess::kAll, is_barred);
+  report_member(*link_, *settings_, slot, filter, number);
   if (has_changed && link_->is_clustered()) {
     tell_barred(slot, filter, share);
   }

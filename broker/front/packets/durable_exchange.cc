@@ -22,7 +22,7 @@ bool closes(const Connection& connection, ReasonCode refusal) {
 
 void await_pubrec(InShard& session, mqtt::PacketId id) {
   if (session.unanswered.insert(id)) {
-    session.accepted.erase(id);
+    session.decided.erase(id);
     session.pubrec_order.push_back(id);
   }
 }
@@ -38,7 +38,9 @@ ShardWaiter DurableExchange::waiter_of(const Connection& connection) const {
 void DurableExchange::receive(Connection& connection, const mqtt::Publish& publish, Instant now) {
   const SessionSlot& slot = *connection.slot();
   await_pubrec(*slot.in_shard, publish.packet_id);
-  slot.in_shard->refused.erase(publish.packet_id);
+  if (slot.in_shard->refused.erase(publish.packet_id) > 0) {
+    slot.in_shard->decided.erase(publish.packet_id);
+  }
   const PublishSource source{
       .tenant = slot.session.key.tenant, .publisher = &slot, .received = now};
   records::Qos2Receive receive{
@@ -79,8 +81,9 @@ void DurableExchange::refuse(Connection& connection, mqtt::PacketId id, ReasonCo
   SessionSlot& slot = *connection.slot();
   InShard& session = *slot.in_shard;
   slot.session.received_qos2.erase(id);
-  session.unanswered.insert(id);
+  await_pubrec(session, id);
   if (session.refused.insert_or_assign(id, reason).second) {
+    session.decided.erase(id);
     needs_.link.request(session.shard, records::Qos2Release{session.by, id}, waiter_of(connection));
   }
 }
@@ -169,6 +172,7 @@ void DurableExchange::deliver(const records::Delivered& delivered, Instant now) 
     return;
   }
   slot.in_shard->taken = delivery.sequence;
+  slot.in_shard->acks_have_time = delivery.acks_have_time;
   if (slot.in_shard->backlog_uncounted > 0 && delivered.age > now - slot.in_shard->opened) {
     --slot.in_shard->backlog_uncounted;
     needs_.admission.count_message(delivered.record.size());
@@ -187,6 +191,10 @@ void DurableExchange::deliver(const records::Delivered& delivered, Instant now) 
       record.target ? slot.session.shares.number_of(record.target->filter) : std::uint16_t{0};
   if (share != 0) {
     slot.session.shares.note_in_flight(delivery.packet_id, share);
+    if (!delivery.is_counted_by_group && !needs_.link.is_clustered()) {
+      ShareLedger::took(slot, share);
+      needs_.ledger.tell(ShareUpdate::Kind::kDebit, slot, share);
+    }
   }
   const Outcome outcome = needs_.delivery.deliver_from_shard(
       slot, publish, flags, record.target.has_value(), now - delivered.age);
@@ -217,68 +225,79 @@ bool DurableExchange::is_awaited(const Connection& connection, mqtt::PacketId id
 
 void DurableExchange::operator()(const records::Qos2Received& received) {
   Connection* connection = find(received.owner);
-  if (connection == nullptr) {
-    return;
-  }
-  InShard& session = *connection->slot()->in_shard;
-  const auto* place = std::ranges::find(session.pubrec_order, received.packet_id);
-  if (place == session.pubrec_order.begin() || place == session.pubrec_order.end() ||
-      planted(Mutant::kPubrecsSwap)) {
-    send_pubrec(*connection, received.packet_id);
-    send_held_pubrecs(*connection);
-  } else {
-    rare_branch<"a PUBREC waits for an earlier one">();
-    session.accepted.insert(received.packet_id);
-  }
-}
-
-void DurableExchange::send_pubrec(Connection& connection, mqtt::PacketId id) {
-  if (!is_awaited(connection, id, false)) {
-    return;
-  }
-  const auto asked = connection.slot()->in_shard->refused.extract(id);
-  if (asked && closes(connection, asked.mapped())) {
-    rare_branch<"the shard knows a resend at a limit">();
-    needs_.order.answered(connection);
-  }
-  needs_.wire.send_ack(connection, PacketType::kPubrec, id, ReasonCode::kSuccess);
-  needs_.order.received(connection);
-}
-
-void DurableExchange::send_held_pubrecs(Connection& connection) {
-  InShard& session = *connection.slot()->in_shard;
-  for (auto& order = session.pubrec_order; !order.empty(); order.erase(order.begin())) {
-    if (session.accepted.erase(order.front())) {
-      send_pubrec(connection, order.front());
-    } else if (session.unanswered.contains(order.front())) {
-      return;
-    }
+  if (connection != nullptr &&
+      (connection->slot()->session.received_qos2.contains(received.packet_id) ||
+       planted(Mutant::kAnswersTwice))) {
+    answer_in_order(*connection, received.packet_id);
   }
 }
 
 void DurableExchange::operator()(const records::Qos2Completed& completed) {
   Connection* connection = find(completed.owner);
-  if (connection != nullptr &&
-      connection->slot()->in_shard->refused.contains(completed.packet_id)) {
-    connection->slot()->session.received_qos2.erase(completed.packet_id);
-  }
-  if (connection == nullptr || !is_awaited(*connection, completed.packet_id, true)) {
+  if (connection == nullptr) {
     return;
   }
-  if (const auto refused = connection->slot()->in_shard->refused.extract(completed.packet_id)) {
-    if (closes(*connection, refused.mapped())) {
-      rare_branch<"the shard does not know a resend at a limit">();
-      needs_.lifecycle.disconnect(*connection, refused.mapped());
-      return;
-    }
-    needs_.wire.send_ack(*connection, PacketType::kPubrec, completed.packet_id, refused.mapped());
-  } else {
+  if (connection->slot()->in_shard->refused.contains(completed.packet_id)) {
+    connection->slot()->session.received_qos2.erase(completed.packet_id);
+    answer_in_order(*connection, completed.packet_id);
+  } else if (is_awaited(*connection, completed.packet_id, true)) {
     needs_.wire.send_ack(
         *connection, PacketType::kPubcomp, completed.packet_id,
         completed.known ? ReasonCode::kSuccess : ReasonCode::kPacketIdentifierNotFound);
+    needs_.order.received(*connection);
+    send_held_pubrecs(*connection);
   }
-  send_held_pubrecs(*connection);
-  needs_.order.received(*connection);
+}
+
+void DurableExchange::answer_in_order(Connection& connection, mqtt::PacketId id) {
+  InShard& session = *connection.slot()->in_shard;
+  const auto* place = std::ranges::find(session.pubrec_order, id);
+  if (place == session.pubrec_order.begin() || place == session.pubrec_order.end() ||
+      planted(Mutant::kPubrecsSwap)) {
+    send_pubrec(connection, id);
+    send_held_pubrecs(connection);
+  } else {
+    rare_branch<"a PUBREC waits for an earlier one">();
+    session.decided.insert(id);
+  }
+}
+
+void DurableExchange::send_pubrec(Connection& connection, mqtt::PacketId id) {
+  const SessionSlot& slot = *connection.slot();
+  const bool is_refused =
+      slot.in_shard->refused.contains(id) && !slot.session.received_qos2.contains(id);
+  if (!is_awaited(connection, id, is_refused)) {
+    return;
+  }
+  const auto refusal = slot.in_shard->refused.extract(id);
+  if (refusal && closes(connection, refusal.mapped())) {
+    if (is_refused) {
+      rare_branch<"the shard does not know a resend at a limit">();
+      needs_.lifecycle.disconnect(connection, refusal.mapped());
+      return;
+    }
+    rare_branch<"the shard knows a resend at a limit">();
+    needs_.order.answered(connection);
+  }
+  needs_.wire.send_ack(connection, PacketType::kPubrec, id,
+                       is_refused ? refusal.mapped() : ReasonCode::kSuccess);
+  needs_.order.received(connection);
+}
+
+// A refusal may close the connection.
+void DurableExchange::send_held_pubrecs(Connection& connection) {
+  while (connection.slot() != nullptr && !connection.slot()->in_shard->pubrec_order.empty()) {
+    InShard& session = *connection.slot()->in_shard;
+    const mqtt::PacketId first = session.pubrec_order.front();
+    const bool is_decided = session.decided.erase(first);
+    if (!is_decided && session.unanswered.contains(first)) {
+      return;
+    }
+    session.pubrec_order.pop_front();
+    if (is_decided) {
+      send_pubrec(connection, first);
+    }
+  }
 }
 
 // MQTT-4.4.0-1: a PUBREL answers a PUBREC, or resumes an exchange of an earlier connection. After

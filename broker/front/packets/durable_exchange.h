@@ -59,6 +59,7 @@ class DurableExchange {
   void operator()(const records::ShareFreed& freed);
 
  private:
+  void answer_in_order(Connection& connection, mqtt::PacketId id);
   void send_pubrec(Connection& connection, mqtt::PacketId id);
   // Sends the PUBRECs that no earlier publish holds up any more.
   void send_held_pubrecs(Connection& connection);

@@ -165,6 +165,7 @@ void PendingAcks::then(std::function<void()> next) {
   if (entries_.empty() || planted(Mutant::kFencedTooEarly)) {
     next();
   } else {
+    hurry();
     waiting_.add(first_ + entries_.size() - 1, std::move(next));
   }
 }

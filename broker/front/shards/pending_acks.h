@@ -90,6 +90,11 @@ class PendingAcks {
   [[nodiscard]] bool has_one_of_a_client() const;
   // Returns the bytes of the publishes that wait.
   [[nodiscard]] std::size_t bytes() const { return bytes_; }
+  // Says that more than their acknowledgements waits for the present publishes, as `then` does.
+  void hurry() { is_hurried_ = true; }
+  [[nodiscard]] bool take_hurry() {
+    return std::exchange(is_hurried_, false) || !held_back_.empty();
+  }
 
  private:
   struct Entry {
@@ -120,6 +125,7 @@ class PendingAcks {
   std::set<ConnectionId> held_back_;
   std::map<std::uint64_t, Report> reports_;  // Publishes of an operator, by number.
   WhenDone waiting_;
+  bool is_hurried_ = false;
 };
 
 }  // namespace godwit::front

@@ -24,14 +24,17 @@ void ShardLink::send_deferred(InShard& session) {
 }
 
 void ShardLink::acknowledge(const InShard& session, records::Ack ack, ShardWaiter waiter) {
+  const bool has_time = session.acks_have_time && ack.kind == records::AckKind::kPuback;
   if (!mail_.requests.empty() && mail_.requests.back().shard == session.shard) {
     auto* last = std::get_if<records::Acks>(&mail_.requests.back().command);
     if (last != nullptr && last->by == session.by) {
       last->acks.push_back(ack);
+      mail_.requests.back().has_time &= has_time;
       return;
     }
   }
   request(session.shard, records::Acks{session.by, {ack}}, waiter);
+  mail_.requests.back().has_time = has_time;
 }
 
 void ShardLink::tell_nodes(TenantId tenant, std::string_view filter, mqtt::Qos granted, bool add) {

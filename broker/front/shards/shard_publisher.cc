@@ -33,6 +33,7 @@ void ShardPublisher::enqueue(ShardId shard, SharedText record, ShardWaiter waite
   link_->enqueue(shard, std::move(record), waiter, source.routed);
   link_->mail().publishes.back().connection = source.connection;
   link_->mail().publishes.back().author = source.author;
+  link_->mail().publishes.back().beat = source.beat;
 }
 
 void ShardPublisher::send(const mqtt::Publish& publish, const Source& source, ShardWaiter waiter) {

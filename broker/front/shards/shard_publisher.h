@@ -48,6 +48,7 @@ class ShardPublisher {
     // Each of these groups gets a publish of its own, which may go straight to a member (P-11).
     records::GroupList groups_apart = {};
     std::optional<records::ConnectionNumber> connection = {};  // Its client waits for the shards.
+    std::uint64_t beat = 0;                                    // As in records::Publish.
   };
   // Drops the topic's waiting QoS 0 retained message, because a newer message replaces it.
   void outdate(TenantId tenant, const mqtt::TopicName& topic);

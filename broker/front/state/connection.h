@@ -86,6 +86,11 @@ struct PendingAckLine {
   std::uint64_t fanout = 0;      // Number of the acknowledgement that waits for a long fan-out.
   std::uint32_t count = 0;
   bool held_back = false;  // Nothing is read from this client.
+  // The rest tells a seldom sender from a client that waits for answers (shards/beat.h).
+  bool is_on_beat = false;
+  bool was_hasty = false;
+  Instant last_publish = Instant::min();
+  Instant last_output = Instant::min();
 };
 
 // Holds what a TLS handshake has proven. The texts are those of PeerIdentity.

@@ -35,9 +35,9 @@ struct InShard {
   // twice replies twice, and only the first reply goes to the client.
   session::PacketIdSet unanswered;
   // MQTT-4.6.0-3: the ids of unanswered QoS 2 publishes in their order, and those of them that the
-  // shard has accepted. If a reply is lost between nodes, later ones come before its repeat.
+  // shard has decided. If a reply is lost between nodes, later ones come before its repeat.
   Fifo<mqtt::PacketId> pubrec_order;
-  session::PacketIdSet accepted;
+  session::PacketIdSet decided;
   // These resent QoS 2 publishes were refused. The PUBREC carries the reason code once the shard
   // has released its state for the packet id.
   std::map<mqtt::PacketId, mqtt::ReasonCode> refused;
@@ -49,8 +49,9 @@ struct InShard {
   // this process (P-5). If true, it also holds subscriptions, queue, window and QoS 2 ids,
   // even for a session that ends with its connection.
   bool holds_session = false;
-  bool is_counted = false;  // The shard wants to know why a message was not accepted.
-  bool is_renewed = false;  // The login is newer than that in the Open of a registered client.
+  bool acks_have_time = false;  // The last delivery has said so.
+  bool is_counted = false;      // The shard wants to know why a message was not accepted.
+  bool is_renewed = false;      // The login is newer than that in the Open of a registered client.
   // If false, the client's DISCONNECT has discarded the will, so the shard drops it too (P-5).
   bool keeps_will = true;
   // A copy of the will that the shard holds. Connected subscribers get it when this process stops.

@@ -49,6 +49,9 @@ front::FrontSettings front_settings(const config::Config& config, const HashKey&
   settings.listener_names = config::listener_names(config.listeners);
   settings.client_events = config.mqtt.client_events;
   settings.milliseconds_since_1970 = [] { return os::SystemWallClock().milliseconds_since_1970(); };
+  settings.beat = {
+      config.beat, std::chrono::milliseconds(config.beat_milliseconds),
+      os::SystemWallClock().now().time_since_epoch() - os::BootClock().now().time_since_epoch()};
   settings.memory_budget_bytes = config.limits.memory_budget_bytes;
   if (config.io_threads > 1) {
     settings.memory_use = std::make_shared<front::MemoryUse>(config.io_threads);

@@ -24,6 +24,7 @@ struct GroupHint {
   struct Member {
     std::string client_id;
     ShardId shard;
+    friend bool operator==(const Member&, const Member&) = default;
   };
   GroupId group;
   std::uint64_t number = 0;  // The number of the query.

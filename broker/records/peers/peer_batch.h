@@ -5,6 +5,7 @@
 // These types are plain values. broker/shard_server/peers/peer_sessions.h explains their order.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <optional>
@@ -44,6 +45,7 @@ struct AttachReply {
 struct LaneBatch {
   ShardId to;
   PublishBatch batch;
+  bool is_on_beat = false;  // All its messages have waited for a beat.
 };
 // Reports that a shard has taken a lane up to `sequence`. If `is_taken` is false, the shard has
 // refused a batch because it expects `sequence` next.
@@ -201,15 +203,23 @@ struct PeerBatch {
   OutageQuery outage_query;
   std::vector<OutageReport> outage_reports;
 
+  // The leases and the witness's reply may stay in the draft until then. This field is not sent.
+  std::optional<Instant> renewals_due;
+
+  void renew_by(Instant due) { renewals_due = std::min(renewals_due.value_or(due), due); }
   // Returns true if the peer batch has no content and only shows that its writer is alive.
   [[nodiscard]] bool empty() const {
+    return requests.empty() && answers.empty() && leases.empty() && witness_reply.number == 0 &&
+           has_nothing_else();
+  }
+  // Looks at all kinds of content that can never wait for company.
+  [[nodiscard]] bool has_nothing_else() const {
     return lease_request == 0 && routes_known.empty() && attach_requests.empty() &&
-           unregistered.empty() && batches.empty() && requests.empty() && leases.empty() &&
-           attach_replies.empty() && lanes.empty() && answers.empty() && read_queries.empty() &&
-           read_indexes.empty() && node_routes.version == 0 && knows_version == 0 &&
-           drain_request == 0 && drained == 0 && relayed.empty() && leaders.empty() &&
-           outline_requests.empty() && outline_pieces.empty() && witness_query.number == 0 &&
-           witness_reply.number == 0 && revocations.empty() && group_queries.empty() &&
+           unregistered.empty() && batches.empty() && attach_replies.empty() && lanes.empty() &&
+           read_queries.empty() && read_indexes.empty() && node_routes.version == 0 &&
+           knows_version == 0 && drain_request == 0 && drained == 0 && relayed.empty() &&
+           leaders.empty() && outline_requests.empty() && outline_pieces.empty() &&
+           witness_query.number == 0 && revocations.empty() && group_queries.empty() &&
            group_hints.empty() && !is_farewell && outage_query.number == 0 &&
            outage_reports.empty();
   }

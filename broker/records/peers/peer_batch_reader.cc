@@ -5,8 +5,7 @@
 #include "base/encoding/big_endian.h"
 #include "broker/mqtt/text/topic.h"
 #include "broker/records/commands/command_proto.h"
-#include "broker/records/commands/itinerary.h"
-#include "broker/records/member_report.h"
+#include "broker/records/peers/command_check.h"
 #include "broker/records/peers/peer_batch_codec.h"
 #include "broker/records/protobuf/scratch.h"
 #include "proto/shard/v1/peer_batch.pb.h"
@@ -21,75 +20,6 @@ std::chrono::milliseconds duration(std::uint64_t milliseconds) {
   constexpr std::uint64_t kMax = std::uint64_t{1} << 40U;
   return std::chrono::milliseconds(static_cast<std::int64_t>(std::min(milliseconds, kMax)));
 }
-
-// Checks that every replica can apply a command: its messages are readable and its shards exist.
-class Check {
- public:
-  explicit Check(std::uint16_t shard_count) : shard_count_(shard_count) {}
-
-  bool operator()(const PublishBatch& batch) const { return are_messages(batch.messages, true); }
-  bool operator()(const RetainedBatch& batch) const { return are_messages(batch.messages); }
-  bool operator()(const Qos2Receive& receive) const {
-    return (receive.message.empty() || is_message(receive.message)) &&
-           are_there(receive.destinations);
-  }
-  bool operator()(const PublishSlice& /*slice*/) const { return false; }  // Only leaders make it.
-  bool operator()(const Enrolment& /*enrolment*/) const { return false; }
-  bool operator()(const WillFire& fire) const { return are_there(fire.destinations); }
-  bool operator()(const Subscribe& subscribe) const {
-    return std::ranges::all_of(subscribe.subscriptions, [&](const Subscribe::One& one) {
-      return !one.options.group || is_there(one.options.group->shard);
-    });
-  }
-  bool operator()(const GroupAssign& assign) const { return is_there(assign.member_shard); }
-  bool operator()(const AwaitArrival& await) const { return are_there(await.outboxes); }
-  bool operator()(const Requeue& requeue) const { return is_message(requeue.message); }
-  bool operator()(const Open& open) const { return is_will(open.will); }
-  bool operator()(const WillSet& set) const { return is_will(set.will); }
-  template <class Other>
-  bool operator()(const Other& /*without*/) const {
-    return true;
-  }
-
-  [[nodiscard]] bool is_there(ShardId shard) const { return shard.value() < shard_count_; }
-  [[nodiscard]] bool is_message(const std::string& bytes) const {
-    BigEndianReader reader(as_bytes(bytes));
-    return take_message(reader) && reader.left() == 0;
-  }
-  // Returns true if `bytes` holds nothing but concatenated, valid message records.
-  [[nodiscard]] bool are_messages(const std::string& bytes, bool is_lane = false) const {
-    BigEndianReader reader(as_bytes(bytes));
-    while (reader.left() > 0) {
-      if (!take_message(reader, is_lane)) {
-        return false;
-      }
-    }
-    return true;
-  }
-
- private:
-  [[nodiscard]] bool is_will(const std::optional<Will>& will) const {
-    return !will || (is_message(will->message) && !ref_in(as_bytes(will->message)));
-  }
-
-  [[nodiscard]] bool take_message(BigEndianReader& reader, bool is_lane = false) const {
-    const auto message = take_record(reader);
-    if (!message || (message->target && !is_there(message->target->group_shard))) {
-      return false;
-    }
-    if (!message->itinerary.empty() && !(is_lane && itinerary_of(*message, shard_count_))) {
-      return false;
-    }
-    const auto news = message->is_news ? decode_member_report(message->payload) : std::nullopt;
-    return !news || is_there(news->shard);
-  }
-  [[nodiscard]] bool are_there(const Destinations& destinations) const {
-    return std::ranges::all_of(destinations.shards, [&](ShardId one) { return is_there(one); }) &&
-           (!destinations.retained || is_there(*destinations.retained));
-  }
-
-  const std::uint16_t shard_count_;
-};
 
 NodeStatus read(const pb::NodeStatus& from) {
   NodeStatus status{.node = NodeId(from.node()),
@@ -139,8 +69,9 @@ class PeerBatchReader {
           {shard(client.shard()), client.client_hash(), Epoch(client.epoch())});
     }
     for (pb::LaneBatch& batch : *from.mutable_batches()) {
-      peer_batch.batches.push_back(
-          {shard(batch.shard()), records::read(fields_, *batch.mutable_batch())});
+      peer_batch.batches.push_back({shard(batch.shard()),
+                                    records::read(fields_, *batch.mutable_batch()),
+                                    batch.is_on_beat()});
       fields_.expect(check_(peer_batch.batches.back().batch));
     }
     peer_batch.requests.reserve(static_cast<std::size_t>(from.requests_size()));
@@ -439,7 +370,8 @@ class PeerBatchReader {
                      .retain = from.retain(),
                      .identifiers = {from.identifiers().begin(), from.identifiers().end()},
                      .record = {},
-                     .time = from_milliseconds(from.time_ms())},
+                     .time = from_milliseconds(from.time_ms()),
+                     .acks_have_time = from.acks_have_time()},
         .record = message_of(from, earlier),
         .age = duration(from.age_ms())};
   }
@@ -450,7 +382,7 @@ class PeerBatchReader {
         from.is_old(),       duration(from.age_ms()),       from.hand_ons()};
   }
 
-  const Check check_;
+  const CommandCheck check_;
   FieldReader fields_;
   bool knows_all_ = true;
 };

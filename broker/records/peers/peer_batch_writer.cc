@@ -131,6 +131,7 @@ class AnswerWriter {
     to.set_time_ms(to_milliseconds(delivery.time));
     to.set_age_ms(static_cast<std::uint64_t>(delivered.age.count()));
     to.set_same_as(same_as_);
+    to.set_acks_have_time(delivery.acks_have_time);
     if (same_as_ == 0) {
       to.set_message(delivered.record.view().data(), delivered.record.size());
     }
@@ -194,6 +195,7 @@ void write_questions(pb::PeerBatch& to, PeerBatch& peer_batch) {
   for (LaneBatch& batch : peer_batch.batches) {
     pb::LaneBatch& one = *to.add_batches();
     one.set_shard(batch.to.value());
+    one.set_is_on_beat(batch.is_on_beat);
     records::write(*one.mutable_batch(), batch.batch);
   }
   for (Request& request : peer_batch.requests) {

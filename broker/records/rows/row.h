@@ -120,6 +120,14 @@ struct LiveTopic {
   friend bool operator==(const LiveTopic&, const LiveTopic&) = default;
 };
 
+// The messages at the head of a member's queue that have come straight (P-11).
+struct StraightRow {
+  ShardTime due;  // None of them has to go back before this time.
+  std::uint32_t queued = 0;
+  bool is_full = false;  // The member's groups have been told to skip it.
+  friend bool operator==(const StraightRow&, const StraightRow&) = default;
+};
+
 struct SessionRow {
   TenantId tenant;
   std::string client_id;
@@ -168,6 +176,7 @@ struct SessionRow {
   std::uint64_t rejected = 0;
   std::uint64_t requeued = 0;
   Login login = {};
+  StraightRow straight = {};
   friend bool operator==(const SessionRow&, const SessionRow&) = default;
 };
 

@@ -224,6 +224,9 @@ Bytes encode(const SessionRow& row) {
   to.set_session_present(row.session_present);
   to.set_is_crowded(row.is_crowded);
   to.set_has_clean_routes(row.has_clean_routes);
+  to.set_straight_queued(row.straight.queued);
+  to.set_straight_due_ms(to_milliseconds(row.straight.due));
+  to.set_is_straight_full(row.straight.is_full);
   to.set_retained_taken(row.retained_taken);
   to.set_asked_before(row.asked_before.value());
   to.set_is_name_ignored(row.is_name_ignored);
@@ -276,7 +279,9 @@ Result<SessionRow, RecordError> decode_session(ByteView bytes) {
       .has_clean_routes = from->has_clean_routes(),
       .live_topics = {},
       .retained_taken = from->retained_taken(),
-      .asked_before = QueueSequence(from->asked_before())};
+      .asked_before = QueueSequence(from->asked_before()),
+      .straight = {from_milliseconds(from->straight_due_ms()), from->straight_queued(),
+                   from->is_straight_full()}};
   for (pb::Former& former : *from->mutable_formers()) {
     row.formers.push_back({.epoch = Epoch(former.epoch()),
                            .attachment = Attachment(former.attachment()),

@@ -47,7 +47,7 @@ void Shard::operator()(const records::PublishBatch& batch) {
   }
   BigEndianReader messages(as_bytes(batch.messages));
   LaneSequence sequence = batch.first;
-  const bool is_of_a_process = setup_.is_clustered && !records::is_shard_lane(batch.lane);
+  const bool is_of_a_process = !records::is_shard_lane(batch.lane);
   while (messages.left() > 0) {
     const ByteView rest = as_bytes(batch.messages).subspan(messages.offset());
     const auto message = entry_.take_message(messages);
@@ -60,7 +60,7 @@ void Shard::operator()(const records::PublishBatch& batch) {
       if (records::is_extended(*message)) {
         lanes_.note_extended(batch.lane, sequence);
       }
-      if (is_of_a_process && message->is_for_groups_only) {
+      if (is_of_a_process && setup_.is_clustered && message->is_for_groups_only) {
         groups_.expect(*message);
       }
       // P-11: a process names a member only in a message that it sends straight.

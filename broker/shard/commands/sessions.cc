@@ -292,7 +292,7 @@ void Shard::end_connection(DurableSession& session, bool keeps_will) {
   sessions_.attach(session, {});
   session.row.connection = {};
   session.row.presence = {};
-  delivery_.count_straight(session);
+  delivery_.straight().give_up(session);
   groups_.tell_groups(session, MemberReport::Kind::kAway);
   if (planted(Mutant::kWindowEndsAtClose)) {
     session.window.clear();
@@ -328,7 +328,7 @@ void Shard::end_session(DurableSession& session) {
   for (const records::Subscribe::One& one : sessions_.subscriptions(session)) {
     tell_route(*entry_.effects, session, one.filter, one.options, std::nullopt);
   }
-  delivery_.count_straight(session);
+  delivery_.straight().give_up(session);
   groups_.tell_groups(session, MemberReport::Kind::kLeft);
   if (session.aside != nullptr) {
     sessions_.end(*std::exchange(session.aside, nullptr));
@@ -408,7 +408,7 @@ void Shard::operator()(const records::Unsubscribe& unsubscribe) {
   if (session == nullptr) {
     return;
   }
-  delivery_.count_straight(*session);
+  delivery_.straight().give_up(*session);
   for (const std::string& filter : unsubscribe.filters) {
     const auto before = sessions_.subscription(*session, filter);
     sessions_.unsubscribe(*session, filter);

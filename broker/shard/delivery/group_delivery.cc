@@ -16,46 +16,27 @@ using records::WindowState;
 
 // --- the session of a member ---------------------------------------------------------------------
 
-std::optional<std::string> SessionDelivery::share_of(const QueuedMessage& message) const {
-  const auto body = message.of_group ? bodies_.read(message.body) : std::nullopt;
-  if (!body) {
-    return std::nullopt;
+bool SessionDelivery::return_head(DurableSession& session) {
+  auto row = pop(session);
+  if (!row) {
+    return false;
   }
-  BigEndianReader reader(body->record);
-  const auto record = records::take_record(reader);
-  return record && record->target ? std::optional(std::string(record->target->filter))
-                                  : std::nullopt;
-}
-
-void SessionDelivery::count_straight(DurableSession& session) {
-  if (session.shared.empty() || planted(Mutant::kStraightNeverCounts)) {
-    return;
-  }
-  const auto from = std::exchange(session.counted_before, session.row.next_sequence);
-  for (Place entry = std::ranges::lower_bound(session.window, from, {}, &InFlight::sequence);
-       entry != session.window.end(); ++entry) {
-    QueuedMessage& message = entry->row.message;
-    if (message.of_group || entry->row.state != WindowState::kAwaitPuback) {
-      continue;
-    }
-    if (auto share = share_of({.body = message.body, .of_group = true})) {
-      ++counted_[{session.number, *std::move(share)}];
-      message.of_group = true;
-      entry->dirty = true;
-      sessions_.touch(session);
-    }
-  }
+  sessions_.touch(session);
+  row->message.of_group = !planted(Mutant::kQueuedStraightIsLost);
+  unwanted_.push_back(std::move(row->message));
+  ++effects_->returned;
+  return true;
 }
 
 void SessionDelivery::leave_to_others(const DurableSession& session, QueuedMessage message) {
-  if (auto share = share_of(message)) {
+  if (auto share = share_of(message, bodies_)) {
     ++finished_[{session.number, *std::move(share)}];
   }
   unwanted_.push_back(std::move(message));
 }
 
 bool SessionDelivery::give_back(DurableSession& session, const QueuedMessage& message) {
-  const auto share = share_of(message);
+  const auto share = share_of(message, bodies_);
   if (!share) {
     return false;
   }
@@ -129,7 +110,7 @@ void SessionDelivery::hand_on(DurableSession& session, Place entry, AckKind kind
   if (kind == AckKind::kAskAgain && session.aside != nullptr) {
     ask_again(session);
   } else if (kind == AckKind::kNotAllowed && is_there) {
-    count_straight(session);
+    straight_.give_up(session);
     if (!planted(Mutant::kForbiddenIsLost)) {
       bodies_.hold(entry->row.message.body);
       unwanted_.push_back(entry->row.message);

@@ -73,7 +73,7 @@ void Groups::tell_crowding() {
       }
     }
   }
-  for (const auto& [whose, count] : needs_.delivery.take_counted()) {
+  for (const auto& [whose, count] : needs_.delivery.straight().take_counted()) {
     const DurableSession* session = needs_.sessions.find(whose.first);
     if (const auto options = membership_of(session, whose.second)) {
       tell_group(*session, whose.second, *options,

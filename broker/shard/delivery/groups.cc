@@ -26,13 +26,6 @@ Member find_member(Sessions& sessions, const MessageRecord& message) {
                                       : sessions.subscription(*session, message.target->filter)};
 }
 
-// Says whether a member holds so much that it should get nothing more straight. The rest of its
-// window takes what a node sends until it hears of that, which is the allowance of two hints.
-bool is_behind(const DurableSession& session) {
-  return session.used >= records::kMemberWindowMax &&
-         session.used + 2U * records::kMemberWindowMax >= session.row.receive_maximum;
-}
-
 }  // namespace
 
 void Groups::assign(const records::GroupAssign& assign) {
@@ -71,22 +64,38 @@ std::optional<MessageRecord> Groups::take_waited(const Bodies::View& body) {
 
 void Groups::give_to_member(ByteView record, const MessageRecord& message, bool is_straight) {
   const auto [session, options] = find_member(needs_.sessions, message);
+  records::QueuedMessage copy = options ? copy_by(*options, message) : records::QueuedMessage();
   const bool has_room = options && SessionDelivery::sends_at_once(*session);
-  if (options && needs_.setup.is_clustered && (!has_room || is_behind(*session))) {
-    needs_.delivery.count_straight(*session);
+  const bool may_wait = options && !has_room && is_straight &&
+                        (needs_.entry.is_level_4 || !needs_.setup.is_clustered) &&
+                        needs_.delivery.straight().may_queue(*session, cost_of(record, copy));
+  if (options && (needs_.setup.is_clustered || is_straight) && !may_wait &&
+      (!has_room || session->is_behind())) {
+    needs_.delivery.straight().count(*session);
   }
   // A member gets no new message if it is not deliverable(), has left, or may not see the message.
-  // A straight one never waits in its queue, and may have expired (QoS 0).
+  // A straight one may have expired (QoS 0).
   if (options && options->qos != mqtt::Qos::kAtMostOnce && session->deliverable() &&
       !options->is_barred &&
-      (!is_straight || (has_room && message.qos == mqtt::Qos::kAtLeastOnce))) {
-    records::QueuedMessage copy = copy_by(*options, message);
+      (!is_straight || ((has_room || may_wait) && message.qos == mqtt::Qos::kAtLeastOnce))) {
     copy.of_group = !is_straight;
     needs_.copies.give(*session, record, std::move(copy));
+    if (may_wait) {
+      needs_.delivery.straight().queued(*session);
+    }
     return;
   }
   if (is_straight) {
+    const bool has_older = session != nullptr && session->row.straight.queued > 0 &&
+                           message.qos != mqtt::Qos::kAtMostOnce;
+    if (has_older) {
+      needs_.delivery.straight().give_up(*session);
+    }
     tell_crowding();  // The group must know that the member is full before it chooses again.
+    if (has_older) {
+      std::ranges::for_each(needs_.delivery.take_unwanted(),
+                            [&](auto& one) { let_go(one, false); });
+    }
     needs_.entry.effects->returned += message.qos == mqtt::Qos::kAtMostOnce ? 0 : 1;
   } else {
     free_member(message);

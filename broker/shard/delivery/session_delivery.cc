@@ -42,6 +42,14 @@ std::size_t window_max(const DurableSession& session) {
   return std::min<std::size_t>(kPacketIdsMax, 2 * std::size_t{session.row.receive_maximum});
 }
 
+// Only deliveries fill a window, so the last one tells the front whether anything waits for room.
+bool has_much_room(const DurableSession& session) {
+  return session.queue.empty() && 2 * session.used <= session.row.receive_maximum &&
+         2 * session.window_bytes <=
+             std::min(session.row.queue_bytes_max, kConnectorWindowBytesMax) &&
+         session.used <= records::kMemberWindowMax / 2;
+}
+
 Delivery delivery_of(const DurableSession& session, const InFlight& entry,
                      const Bodies::View& body) {
   return {.owner = session.owner(),
@@ -52,7 +60,9 @@ Delivery delivery_of(const DurableSession& session, const InFlight& entry,
           .retain = entry.row.message.retain,
           .identifiers = entry.row.message.identifiers,
           .record = body.record,
-          .time = body.time};
+          .time = body.time,
+          .acks_have_time = !entry.row.message.of_group && has_much_room(session),
+          .is_counted_by_group = entry.row.message.of_group};
 }
 
 WindowState state_ended_by(AckKind kind, WindowState present) {
@@ -108,6 +118,9 @@ void SessionDelivery::put_in_queue(DurableSession& session, QueueRow row) {
     drop_for_room(session, row.message);
     return;
   }
+  if (session.row.straight.queued > 0 && !fits_queue(session, size)) {
+    straight_.give_up(session);
+  }
   // A group would offer a message for ever that is too large for the empty queue.
   const bool is_over = !fits_queue(session, size) && !session.queue.empty();
   if (is_over && give_back(session, row.message)) {
@@ -148,6 +161,9 @@ std::optional<QueueRow> SessionDelivery::pop(DurableSession& session) {
   session.row.queued_bytes -= row.message.size_bytes;
   --sessions_.queued().messages;
   sessions_.queued().bytes -= static_cast<std::int64_t>(row.message.size_bytes);
+  if (session.row.straight.queued > 0) {
+    straight_.popped(session);
+  }
   if (session.row.is_full) {
     review_fullness(session, sessions_, *effects_);
   }
@@ -251,7 +267,7 @@ void SessionDelivery::drop(DurableSession& session, const QueuedMessage& message
                            std::string_view reason) {
   trace_drop(session, message, reason);
   letters_.note_drop(session, message, reason, *effects_);
-  if (auto share = share_of(message)) {
+  if (auto share = share_of(message, bodies_)) {
     ++finished_[{session.number, *share}];
     if (session.connected()) {
       effects_->events.emplace_back(ShareFreed{session.owner(), *std::move(share)});
@@ -345,7 +361,7 @@ SessionDelivery::Place SessionDelivery::find(DurableSession& session, mqtt::Pack
 }
 
 void SessionDelivery::let_go(DurableSession& session, InFlight& entry) {
-  if (auto share = share_of(entry.row.message)) {
+  if (auto share = share_of(entry.row.message, bodies_)) {
     ++finished_[{session.number, *std::move(share)}];
   }
   session.window_bytes -= entry.row.message.size_bytes;

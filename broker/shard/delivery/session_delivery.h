@@ -4,13 +4,13 @@
 // The shard owns this object and uses it on the shard's thread.
 #pragma once
 
-#include <map>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "broker/records/message_record.h"
 #include "broker/shard/delivery/dead_letters.h"
+#include "broker/shard/delivery/straight_messages.h"
 #include "broker/shard/effects.h"
 #include "broker/shard/state/bodies.h"
 #include "broker/shard/state/sessions.h"
@@ -76,14 +76,9 @@ class SessionDelivery {
   [[nodiscard]] std::optional<records::QueueRow> take_oldest(DurableSession& group);
   // Counts the messages of shared groups that were finished or lost since the last take_finished(),
   // by session and subscription.
-  using Finished = std::map<std::pair<records::SessionNumber, std::string>, std::uint32_t>;
-  [[nodiscard]] Finished take_finished() { return std::exchange(finished_, {}); }
-  // A message that came straight to a member is in its window like any other, and causes no report.
-  // This makes all such messages count for their groups, as if these had given them. Call it before
-  // one of them may have to go back.
-  void count_straight(DurableSession& session);
-  // Returns how many messages have begun to count. Their groups must be told.
-  [[nodiscard]] Finished take_counted() { return std::exchange(counted_, {}); }
+  [[nodiscard]] ShareCounts take_finished() { return std::exchange(finished_, {}); }
+  [[nodiscard]] StraightMessages& straight() { return straight_; }
+  [[nodiscard]] const StraightMessages& straight() const { return straight_; }
   // Returns the messages of shared groups whose member has left the group, has no room, or may not
   // see them. The caller must release them.
   [[nodiscard]] std::vector<records::QueuedMessage> take_unwanted() {
@@ -106,6 +101,7 @@ class SessionDelivery {
   void deliver(DurableSession& session, InFlight& entry, bool dup);
   // Takes the oldest message from the queue. Returns nothing if it cannot be read.
   std::optional<records::QueueRow> pop(DurableSession& session);
+  bool return_head(DurableSession& session);
   void put_in_queue(DurableSession& session, records::QueueRow row);
   // Gives a message for which there is no room back to its shared group, where another member may
   // have room. Returns false if the message did not come from a group.
@@ -129,8 +125,6 @@ class SessionDelivery {
   // Says whether the message came from a shared group that the session has left or is barred from.
   [[nodiscard]] bool is_unwanted(const DurableSession& session, const records::QueueRow& row,
                                  const Bodies::View& body) const;
-  // Returns the filter of the shared subscription that brought the message, if there is one.
-  [[nodiscard]] std::optional<std::string> share_of(const records::QueuedMessage& message) const;
   // Drops a message. If it came from a shared group, the group may give this member another.
   void drop(DurableSession& session, const records::QueuedMessage& message,
             std::string_view reason);
@@ -145,8 +139,9 @@ class SessionDelivery {
   Effects* effects_ = nullptr;  // Effects of the entry that is being applied.
   std::vector<records::QueuedMessage> unwanted_;
   std::vector<records::SessionNumber> crowding_;
-  Finished finished_;
-  Finished counted_;
+  ShareCounts finished_;
+  StraightMessages straight_{{sessions_, bodies_, now_, finished_,
+                              [this](DurableSession& session) { return return_head(session); }}};
 };
 
 }  // namespace godwit::shard

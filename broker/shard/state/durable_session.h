@@ -73,7 +73,7 @@ struct DurableSession {
   DurableSession* aside = nullptr;
   // Shared subscriptions, by filter. Their messages come through the groups, not by a match here.
   std::map<std::string, records::SubscriptionRecord, std::less<>> shared;
-  // SessionDelivery::count_straight has seen the window before this sequence. That only saves work.
+  // StraightMessages::count has seen the window before this sequence. That only saves work.
   records::QueueSequence counted_before;
   // True while wills of the connected client are due or in transit (state/wills.h).
   bool awaits_wills = false;
@@ -89,6 +89,12 @@ struct DurableSession {
   }
   // Says whether shared groups may give messages to the session.
   [[nodiscard]] bool takes_shares() const { return deliverable() && !row.is_crowded; }
+  // Says whether a member holds so much that it should get nothing more straight. The rest of its
+  // window takes what a node sends until it hears of that, which is the allowance of two hints.
+  [[nodiscard]] bool is_behind() const {
+    return used >= records::kMemberWindowMax &&
+           used + 2U * records::kMemberWindowMax >= row.receive_maximum;
+  }
   // Says whether the session has ended with its connection but still has former owners. The next
   // connection has to wait for them too (P-9).
   [[nodiscard]] bool waits_for_formers() const {

@@ -13,7 +13,9 @@ namespace {
 using HintedMember = records::GroupHint::Member;
 
 constexpr Duration kHintInterval = std::chrono::milliseconds(50);
-constexpr Duration kHintLifetime = std::chrono::milliseconds(250);
+constexpr Duration kSteadyHintInterval = std::chrono::milliseconds(250);
+constexpr std::uint64_t kSteadyHintsMin = 20;
+constexpr Duration kHintGrace = std::chrono::milliseconds(200);  // A hint outlives its interval.
 constexpr Duration kWayPauseMax = std::chrono::seconds(32);
 
 records::MessageRecord message_in(const Publish& publish) {
@@ -24,10 +26,9 @@ records::MessageRecord message_in(const Publish& publish) {
 // A busy node gives each member a run of messages, which then share an entry. Every member still
 // has a turn within two hints. `sent` messages have gone since the last.
 std::size_t run_length_for(std::uint64_t sent, std::size_t members) {
-  constexpr std::uint64_t kRunMax = 64;
   return sent < records::kMemberWindowMax || members == 0
              ? 1
-             : std::bit_ceil(std::clamp<std::uint64_t>(sent / members, 1, kRunMax));
+             : std::bit_ceil(std::clamp<std::uint64_t>(sent / members, 1, BeatTurns::kRunMax));
 }
 
 }  // namespace
@@ -57,8 +58,13 @@ void GroupWay::take(Publish publish, Instant now) {
 }
 
 bool GroupWay::may_send(Instant now) const {
-  return mode_ == Mode::kQueued ||
-         (mode_ == Mode::kStraight && sent_ < allowed_ && now < heard_ + kHintLifetime);
+  return mode_ == Mode::kQueued || (mode_ == Mode::kStraight && sent_ < allowed_ &&
+                                    now < heard_ + hint_interval() + kHintGrace);
+}
+
+Duration GroupWay::hint_interval() const {
+  return mode_ == Mode::kStraight && equal_hints_ >= kSteadyHintsMin ? kSteadyHintInterval
+                                                                     : kHintInterval;
 }
 
 void GroupWay::send(Publish publish) {
@@ -67,7 +73,9 @@ void GroupWay::send(Publish publish) {
     ends_[shard_] = port_.send(std::move(publish), nullptr, {});
     return;
   }
-  const HintedMember& member = hint_.members[next_++ / run_ % hint_.members.size()];
+  const HintedMember& member =
+      hint_.members[publish.beat != 0 && equal_hints_ > 0 ? beat_turns_.next(publish.beat)
+                                                          : next_++ / run_ % hint_.members.size()];
   last_member_ = member.client_id;
   ends_[member.shard] = port_.send(std::move(publish), &member, hint_.filter);
 }
@@ -120,7 +128,7 @@ void GroupWay::begin_round_if_due(Instant now) {
                           sent_ + hint_.members.size() * records::kMemberWindowMax / 2 >= allowed_;
   if (!round_ && mode_ != Mode::kLeaving && (now >= next_round_ || runs_short || !held_.empty())) {
     round_ = Round{.begun = now, .sent = sent_, .ends = ends_};
-    next_round_ = now + kHintInterval;
+    next_round_ = now + hint_interval();
   }
 }
 
@@ -177,6 +185,10 @@ void GroupWay::hear(records::GroupHint hint, Instant now) {
   }
   const std::uint64_t sent = sent_ - std::exchange(sent_before_hint_, sent_);
   run_ = now < heard_ + kPatience ? run_length_for(sent, hint.members.size()) : 1;
+  equal_hints_ = hint.members == hint_.members ? equal_hints_ + 1 : 0;
+  if (equal_hints_ == 0) {
+    beat_turns_.begin_anew(hint.members.size());
+  }
   hint_ = std::move(hint);
   heard_ = now;
   next_ = run_ * static_cast<std::size_t>(std::ranges::upper_bound(hint_.members, last_member_, {},

@@ -16,6 +16,7 @@
 #include <string>
 
 #include "broker/records/peers/group_hint.h"
+#include "broker/shard_server/client/beat_turns.h"
 #include "broker/shard_server/client/lane.h"
 
 namespace godwit::shard_server {
@@ -45,6 +46,8 @@ class GroupWay {
 
   void take(Publish publish, Instant now);
   void hear(records::GroupHint hint, Instant now);
+  // Makes the next straight message wait for a new hint.
+  void outdate_hint() { allowed_ = equal_hints_ = 0; }
   // Call this in each turn while the way is active.
   void advance(Instant now);
   // Sends all held messages to the group's shard at once.
@@ -73,6 +76,7 @@ class GroupWay {
 
   void enter(Mode mode);
   [[nodiscard]] bool may_send(Instant now) const;
+  [[nodiscard]] Duration hint_interval() const;
   void send(Publish publish);
   void release(Instant now);
   void begin_round_if_due(Instant now);
@@ -92,6 +96,8 @@ class GroupWay {
   std::size_t run_ = 1;   // A member gets so many messages in a row.
   std::size_t next_ = 0;  // Divided by `run_`, this is the place of the next member in `hint_`.
   std::string last_member_;
+  BeatTurns beat_turns_;
+  std::uint64_t equal_hints_ = 0;  // So many hints in a row have named the same members.
   std::uint64_t sent_ = 0;
   std::uint64_t allowed_ = 0;  // Messages go straight while `sent_` is lower.
   std::uint64_t sent_before_hint_ = 0;

@@ -33,6 +33,7 @@ void follow_refusals(Publish& publish, std::set<records::ConnectionNumber>& refu
 
 void Lane::add(Publish publish, Instant now) {
   bytes_ += publish.record.size();
+  last_off_beat_ = publish.beat == 0 ? end() : last_off_beat_;
   waiting_.push_back({std::move(publish), now});
 }
 

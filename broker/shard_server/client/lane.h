@@ -67,6 +67,8 @@ class Lane {
   [[nodiscard]] bool has_unsent() const {
     return !is_suspended_ && !is_held_ && sent_ < waiting_.size();
   }
+  // Returns whether all unsent messages have waited for a beat.
+  [[nodiscard]] bool is_on_beat() const { return records::after(first_, sent_) > last_off_beat_; }
   // Returns the sequence number that the next message gets.
   [[nodiscard]] records::LaneSequence end() const {
     return records::after(first_, waiting_.size());
@@ -107,6 +109,7 @@ class Lane {
   std::size_t sent_ = 0;  // Number of messages in `waiting_` that are sent.
   std::size_t bytes_ = 0;
   records::LaneSequence last_extended_;
+  records::LaneSequence last_off_beat_;
   NodeId node_;  // It is 0 until there is a cutoff.
   records::CutoffTable cutoffs_;
   bool is_suspended_ = false;

@@ -63,10 +63,10 @@ void ShardClient::ask(Request request, Answers& answers) {
   }
 }
 
-bool ShardClient::join(const records::Command& command) {
+bool ShardClient::join(const Request& request) {
   constexpr std::size_t kFewAcks = 4;
   constexpr std::size_t kJoinedMax = 64;
-  const auto* acks = std::get_if<records::Acks>(&command);
+  const auto* acks = std::get_if<records::Acks>(&request.command);
   if (acks == nullptr || acks->acks.size() > kFewAcks || !has_requests()) {
     return false;
   }
@@ -76,6 +76,7 @@ bool ShardClient::join(const records::Command& command) {
   if (waiting == nullptr || last.again || waiting->others.size() >= kJoinedMax) {
     return false;
   }
+  last.request.has_time &= request.has_time;
   waiting->others.reserve(2 * kFewAcks);
   for (const records::Ack ack : acks->acks) {
     waiting->others.push_back({acks->by, ack});
@@ -334,11 +335,12 @@ void ShardClient::write(records::PeerBatch& peer_batch, Instant now, bool may_ow
     peer_batch.unregistered.push_back(client);
   }
   for (; batches_out_ < limits_.entries_in_flight_max; ++batches_out_) {
+    const bool is_on_beat = lane_.is_on_beat();
     auto batch = lane_.next_batch(limits_.entry_bytes_max, now);
     if (!batch) {
       break;
     }
-    peer_batch.batches.push_back({shard_, *std::move(batch)});
+    peer_batch.batches.push_back({shard_, *std::move(batch), is_on_beat});
   }
   write_requests(peer_batch.requests, now, may_own, answers);
 }

@@ -32,7 +32,7 @@ class ShardClient {
   void ask(Request request, Answers& answers);
   // Adds a client's few acknowledgements to those of other clients that are not sent yet. They get
   // no Done then. Returns false if they have to be asked as a request of their own.
-  [[nodiscard]] bool join(const records::Command& command);
+  [[nodiscard]] bool join(const Request& request);
   // Adds a publish to the lane, or refuses it.
   void append_to_lane(Publish publish, Instant now, Answers& answers);
   // A leader in this process takes the batches from the lane itself.

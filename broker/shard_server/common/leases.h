@@ -205,6 +205,9 @@ class GrantedLeases {
   [[nodiscard]] bool may_rely_on_less(NodeId node, raft::LogIndex index,
                                       const std::set<NodeId>& witnesses) const;
   [[nodiscard]] Instant routes_granted_at(NodeId node) const { return of(node).routes; }
+  [[nodiscard]] bool has_renewed_since(NodeId node, Instant time) const {
+    return of(node).routes > std::max(time, begin_);
+  }
   void forget(NodeId node) {
     nodes_.erase(node);
     revoking_.erase(node);

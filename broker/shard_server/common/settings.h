@@ -58,6 +58,8 @@ struct ServerLimits {
   // `round_delay`. They then share their frames and syncs.
   std::size_t round_entries = SIZE_MAX;
   Duration round_delay{};
+  // Such acknowledgements, and the replies to them, wait so long for a peer batch that goes anyway.
+  Duration link_delay{};
 
   // The next limits apply from feature level 3 on. One entry serves at most so many
   // sessions of a broadcast, or of a node that has died.
@@ -68,9 +70,11 @@ struct ServerLimits {
   std::size_t copy_bytes_per_second = SIZE_MAX;  // Limit for the payloads of arriving snapshots.
   Duration payload_sweep_interval = std::chrono::seconds(1);
   // Messages go straight to the members of a shared group after so many have passed its shard, and
-  // only if no connected member has a smaller Receive Maximum than this. Neither is 0.
+  // only if no connected member has a smaller Receive Maximum than this. Neither is 0. Below
+  // feature level 4, the second limit counts.
   std::uint32_t straight_warm_up = 16;
-  std::uint16_t straight_window_min = records::kMemberWindowMax;
+  std::uint16_t straight_window_min = 8;
+  std::uint16_t straight_window_min_at_level_3 = records::kMemberWindowMax;
 
   // While other nodes follow its outline, a replica keeps this much of the latest changes to it. A
   // leader keeps up to eight times as much for a node that is behind.

@@ -103,6 +103,7 @@ class Leadership {
   [[nodiscard]] Replies& replies() { return replies_; }
   [[nodiscard]] std::vector<shard::WillDue>& held_wills() { return held_wills_; }
   [[nodiscard]] const Proposals& proposals() const { return proposals_; }
+  [[nodiscard]] Proposals& proposals() { return proposals_; }
 
  private:
   // A new leader waits at most this long for the processes to report their registered clients.

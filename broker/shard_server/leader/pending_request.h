@@ -38,6 +38,7 @@ struct Goal {
     mqtt::PacketId packet_id;
   };
   std::optional<Arrival> arrival;
+  bool has_time = false;  // Nobody waits for the Done.
 };
 
 struct PendingRequest {

@@ -18,8 +18,8 @@ constexpr std::size_t kPatientMax = 256;
 // Says whether a member has much room, and no group seems to wait for its reports. A wrong guess
 // delays a report by `ack_delay`.
 bool is_served_straight(const shard::DurableSession& session) {
-  return !session.window.empty() && session.used < session.row.receive_maximum / 4U &&
-         !session.window.front().row.message.of_group &&
+  return !session.window.empty() && session.used <= session.row.receive_maximum / 2U &&
+         session.used < records::kMemberWindowMax && !session.window.front().row.message.of_group &&
          !session.window.back().row.message.of_group;
 }
 
@@ -84,6 +84,16 @@ Instant Proposals::due(shard::Sessions& sessions, Instant now) {
     acks_due_ = std::min(acks_due_, now + limits_.ack_delay);
   }
   return acks_due_;
+}
+
+bool Proposals::is_on_beat(shard::Sessions& sessions) const {
+  const auto can_wait = [&](const Waiting& one) {
+    return one.is_on_beat || has_time(one.command, sessions);
+  };
+  return waiting_.size() <= kPatientMax &&
+         (lane_.has_unsent() ? lane_.is_on_beat()
+                             : std::ranges::any_of(waiting_, &Waiting::is_on_beat)) &&
+         std::ranges::all_of(waiting_, can_wait);
 }
 
 void Proposals::add_refs(records::PayloadRefs& refs) const {

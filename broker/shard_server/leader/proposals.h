@@ -44,6 +44,11 @@ class Proposals {
   [[nodiscard]] Instant due(shard::Sessions& sessions, Instant now);
   // Returns the last result of `due` for acknowledgements that still wait, or kNever.
   [[nodiscard]] Instant acks_due() const { return acks_due_; }
+  void hurry_acks(Instant now) { acks_due_ = now; }
+  // Marks the command that was added last as a lane batch that has waited for a beat.
+  void note_beat() { waiting_.back().is_on_beat = true; }
+  // Returns whether only messages that have waited for a beat need the next entry.
+  [[nodiscard]] bool is_on_beat(shard::Sessions& sessions) const;
   // Makes `due` look at all acknowledgements again, because an entry may have filled a window.
   void review_acks() { patient_ = 0; }
   // Appends the large payloads of the waiting commands.
@@ -83,6 +88,7 @@ class Proposals {
     records::LaneSequence lane_end;
     bool is_cut = false;  // The command is a part of a lane batch, and nothing may come in between.
     bool fills_entry = false;
+    bool is_on_beat = false;
   };
 
   // Puts the parts of a lane batch in front of all that waits.

@@ -9,6 +9,7 @@ namespace godwit::shard_server {
 
 Goal goal_of(const records::Command& command, NodeId asker) {
   Goal goal;
+  goal.has_time = std::holds_alternative<records::Acks>(command);
   if (const auto* unsubscribe = std::get_if<records::Unsubscribe>(&command)) {
     goal.routes = unsubscribe->by.session;
   }
@@ -70,7 +71,8 @@ void Replies::add(PendingRequest request, Instant now, Answers& answers) {
 
 void Replies::answer(const PendingRequest& request, Answers& answers) {
   if (request.node == NodeId() || is_heard(request)) {
-    answers.tell(request.thread, Done{request.token}, request.node);
+    answers.tell(request.thread, Done{.token = request.token, .has_time = request.goal.has_time},
+                 request.node);
   }
 }
 

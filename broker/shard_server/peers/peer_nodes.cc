@@ -10,7 +10,7 @@ PeerNodes::PeerNodes(const ServerIdentity& identity, const ServerLimits& limits,
                      Probe& probe)
     : identity_(identity),
       probe_(probe),
-      sessions_(identity.process),
+      sessions_(identity.process, limits.link_delay),
       routes_(identity.process, identity.thread_count, sessions_),
       gossip_(identity.node),
       raft_sender_(output_, random, limits.snapshot_chunk_bytes) {}

@@ -11,6 +11,28 @@ namespace godwit::shard_server {
 
 using records::PeerBatch;
 
+namespace {
+
+// Returns until when a draft may wait for company. `soon` is the time for acknowledgements.
+Instant patience_of(const PeerBatch& draft, Instant soon) {
+  constexpr std::size_t kWaitingItemsMax = 64;
+  const auto has_time = [](const records::Answers::One& one) {
+    const auto* done = std::get_if<records::Done>(&one.answer);
+    return done != nullptr && done->has_time;
+  };
+  const std::size_t items = draft.requests.size() + draft.answers.size();
+  const bool renews = !draft.leases.empty() || draft.witness_reply.number != 0;
+  if ((items == 0 && !renews) || items > kWaitingItemsMax || !draft.has_nothing_else() ||
+      !std::ranges::all_of(draft.requests, &records::Request::has_time) ||
+      !std::ranges::all_of(draft.answers, has_time)) {
+    return Instant::min();
+  }
+  return std::min(items > 0 ? soon : kNever,
+                  renews ? draft.renewals_due.value_or(Instant::min()) : kNever);
+}
+
+}  // namespace
+
 std::vector<NodeId> PeerSessions::partners() const {
   std::vector<NodeId> nodes;
   for (const auto& [node, partner] : partners_) {
@@ -190,6 +212,13 @@ void PeerSessions::take(Instant now, std::vector<BatchTo>& peer_batches) {
   const auto shown = std::chrono::floor<std::chrono::milliseconds>(now.time_since_epoch());
   for (auto& [node, partner] : partners_) {
     const bool owes_word = partner.owes_answer || partner.untold_bytes >= kUntoldBytesMax;
+    partner.waits_until =
+        std::min(partner.waits_until, patience_of(partner.draft, now + link_delay_));
+    if (now < partner.waits_until && partner.is_heard && !owes_word && partner.unsent.empty() &&
+        link_delay_ > Duration()) {
+      continue;
+    }
+    partner.waits_until = kNever;
     if (!partner.is_heard) {
       partner.draft = {};  // The content is written again when the peer session opens.
       partner.brought_bytes = 0;
@@ -248,9 +277,7 @@ PeerBatch PeerSessions::write(Partner& partner, PeerBatch peer_batch) const {
 Instant PeerSessions::next_deadline() const {
   Instant soonest = kNever;
   for (const auto& [node, partner] : partners_) {
-    if (!partner.is_heard) {
-      soonest = std::min(soonest, partner.next_try);
-    }
+    soonest = std::min(soonest, partner.is_heard ? partner.waits_until : partner.next_try);
   }
   return soonest;
 }

@@ -1,5 +1,6 @@
 // Exchanges peer batches between this process and the processes of other nodes. The next batch for
-// a node is its draft, which grows during a turn and is sent at the end of the turn.
+// a node is its draft, which grows during a turn and is sent at the end of the turn, unless
+// all its content can wait for company.
 //
 // A peer session is a sequence of batches that are read in order and without gaps. Its number is
 // the peer epoch. When a batch may be lost, the writer begins a new peer session, and sends only an
@@ -42,7 +43,8 @@ class PeerSessions {
   // After reading this many bytes, this side acknowledges them even if it has nothing else to send.
   static constexpr std::size_t kUntoldBytesMax = std::size_t{256} << 10U;
 
-  explicit PeerSessions(const records::LaneId& self) : self_(self) {}
+  explicit PeerSessions(const records::LaneId& self, Duration link_delay = {})
+      : self_(self), link_delay_(link_delay) {}
 
   // The partners are the other members of the cluster.
   void add(NodeId node) { partners_.try_emplace(node); }
@@ -116,6 +118,7 @@ class PeerSessions {
     bool is_over = false;      // A relayed message is newer than all peer batches of `theirs`.
     bool owes_answer = false;  // The peer waits to learn whether its batches are read.
     Instant next_try = Instant::min();
+    Instant waits_until = kNever;  // It is set while the draft waits for company.
 
     struct Written {
       std::uint64_t number;
@@ -138,6 +141,7 @@ class PeerSessions {
   [[nodiscard]] records::PeerBatch write(Partner& partner, records::PeerBatch peer_batch) const;
 
   const records::LaneId self_;
+  const Duration link_delay_;
   std::map<NodeId, Partner> partners_;
   records::CutoffTable cutoffs_;
   records::ParkedTable parked_;

@@ -210,6 +210,10 @@ void BatchExchange::read_as_leader(NodeId from, PeerBatch& peer_batch) {
       } else {
         leadership->propose(std::move(batch.batch));
       }
+      if (batch.is_on_beat) {
+        leadership->proposals().note_beat();
+        needs_.proposer.gathering().hear(from, needs_.shards.now());
+      }
     }
   }
   for (Request& request : peer_batch.requests) {

@@ -106,6 +106,12 @@ Result<void, shard::ApplyError> ShardServer::add(std::unique_ptr<ShardReplica> r
 
 void ShardServer::take(records::ShardMail& mail) {
   const Instant now = shards_.now();
+  for (records::MemberHere& member : mail.members_here) {
+    groups_.hear(std::move(member));
+  }
+  if (!mail.publishes.empty() && mail.publishes.front().beat != 0) {
+    proposer_.gathering().hear(shards_.identity().node, now);
+  }
   for (Publish& one : mail.publishes) {
     groups_.take(std::move(one), now);
   }
@@ -173,7 +179,7 @@ void ShardServer::request(Request request) {
   if (peers_.exist()) {
     ShardClient& client = shards_.known().at(shard).client();
     if (!shards_.identity().has(membership::Feature::kJoinedAcknowledgements) ||
-        !client.join(request.command)) {
+        !client.join(request)) {
       client.ask(std::move(request), router_.to_fronts());
     }
   } else {

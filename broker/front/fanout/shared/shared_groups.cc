@@ -135,7 +135,8 @@ void SharedGroups::update(const ShareUpdate& update, Instant now) {
       ask_again(*group);
       break;
     case Kind::kCredit:
-      group->members.add_credit(update.member, update.count);
+    case Kind::kDebit:
+      group->members.add_credit(update.member, update.kind == Kind::kDebit ? -1 : update.count);
       break;
   }
   tell_full(*group);

@@ -126,6 +126,7 @@ void Proposer::propose() {
       entries_in_flight += local.leadership->proposals().entries_in_flight();
     }
   });
+  gathers_ = false;
   is_in_round_ = entries_in_flight >= shards_.limits().round_entries && now < round_ends_;
   if (is_in_round_) {
     return;
@@ -137,7 +138,22 @@ void Proposer::propose() {
       first_ = bytes_in_flight > before ? shards_.after(local.id) : local.id;
     }
   };
+  const std::size_t before = bytes_in_flight;
   shards_.for_each_busy(propose_next, std::exchange(first_, std::nullopt).value_or(ShardId()));
+  if (bytes_in_flight > before && now >= next_acks_ && !first_) {
+    take_acks_along(now);
+    shards_.for_each_busy(propose_next);
+  }
+}
+
+void Proposer::take_acks_along(Instant now) {
+  const Duration delay = shards_.limits().ack_delay;
+  next_acks_ = now + delay / 8;
+  for (const LocalShard& local : std::as_const(shards_)) {
+    if (local.leadership && local.leadership->proposals().acks_due() <= now + delay / 3) {
+      shards_.at(local.id).leadership->proposals().hurry_acks(now);
+    }
+  }
 }
 
 bool Proposer::propose(LocalShard& local, std::size_t& bytes_in_flight, Instant now) {
@@ -148,6 +164,11 @@ bool Proposer::propose(LocalShard& local, std::size_t& bytes_in_flight, Instant 
   performer_.reply_to_attached(local);
   if (!leadership->knows_clients()) {
     admit(local, now);
+  }
+  if (now < gathering_.ends() &&
+      leadership->proposals().is_on_beat(local.replica->shard().sessions())) {
+    gathers_ = true;
+    return true;
   }
   while (!is_handed_over(local.id)) {
     if (bytes_in_flight >= shards_.limits().bytes_in_flight_max &&
@@ -185,6 +206,7 @@ bool Proposer::is_handed_over(ShardId shard) const {
 
 bool Proposer::is_held(const LocalShard& local) const {
   return local.leadership && (is_in_round_ || is_handed_over(local.id) ||
+                              (gathers_ && local.leadership->proposals().has_urgent()) ||
                               (first_ && local.leadership->proposals().has_much_waiting()));
 }
 
@@ -207,7 +229,8 @@ void Proposer::let_shards_rest() {
 }
 
 Instant Proposer::next_deadline() const {
-  Instant soonest = std::min(shards_.busy().next_deadline(), is_in_round_ ? round_ends_ : kNever);
+  Instant soonest = std::min({shards_.busy().next_deadline(), is_in_round_ ? round_ends_ : kNever,
+                              gathers_ ? gathering_.ends() : kNever});
   shards_.for_each_busy([&](const LocalShard& local) {
     soonest = std::min(soonest, local.next_deadline(is_held(local)));
   });

@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "broker/shard_server/peers/peer_nodes.h"
+#include "broker/shard_server/server/leading/gathering.h"
 #include "broker/shard_server/server/leading/performer.h"
 
 namespace godwit::shard_server {
@@ -39,6 +40,7 @@ class Proposer {
   // Passes a request of node `asker` to the shard's leadership, or refuses it if there is none.
   // `asker` is 0 for a front that asks without a shard client.
   void ask(LocalShard& local, Request request, NodeId asker);
+  [[nodiscard]] Gathering& gathering() { return gathering_; }
   // Proposes the entries of all shards.
   void propose();
   // Ends a turn: the shards without work are not visited until their next input or deadline.
@@ -50,6 +52,8 @@ class Proposer {
   void release_wills(bool only_letters);
   // `bytes_in_flight` counts the entries of all shards. Returns false if a large entry has to wait.
   bool propose(LocalShard& local, std::size_t& bytes_in_flight, Instant now);
+  // Makes the acknowledgements due that would soon need a round of their own.
+  void take_acks_along(Instant now);
   void admit(LocalShard& local, Instant now);
   // Returns whether the Raft lease holds, so that no other node can lead.
   [[nodiscard]] bool has_lease(ShardId shard) const;
@@ -65,6 +69,9 @@ class Proposer {
   LeaderRules rules_;
   bool is_in_round_ = false;  // See ServerLimits::round_entries.
   Instant round_ends_ = Instant::min();
+  Gathering gathering_;
+  bool gathers_ = false;  // A shard waits for the end of the gathering.
+  Instant next_acks_ = Instant::min();
   std::map<NodeId, bool> knows_verdicts_;  // Has each partner that has connected so far.
   std::optional<ShardId> first_;  // The shard that proposes first; set while a full entry waits.
 };

@@ -119,6 +119,11 @@ void LeaseExchange::grant(NodeId node, LeaseRequest& request, Instant now) {
     request.open -= is_attached ? 1 : 0;
     const bool routes = is_attached && follows_closely(local.id, node) &&
                         !leadership.replies().waits_for(node, now, kRoutePatience);
+    // A plain renewal waits for this node's own request, so an idle pair needs half the batches.
+    const bool is_routine =
+        shards_.identity().is_spread && routes && request.is_on_time &&
+        leadership.granted_leases().has_renewed_since(node, now - 2 * held_.interval());
+    peers_.sessions().to(node).renew_by(is_routine ? request.received + held_.interval() : now);
     leadership.granted_leases().allow(node, now, routes);
     leadership.feeds().promise(node, local.replica->applied());
     peers_.sessions().to(node).leases.push_back({local.id, request.number,
@@ -303,8 +308,11 @@ void LeaseExchange::hear_request(NodeId from, const records::PeerBatch& peer_bat
   }
   lengths_.hear(from, peer_batch.from, {peer_batch.lease_length, peer_batch.lease_fresh_length});
   std::deque<LeaseRequest>& requests = requests_[from];
+  const bool is_on_time = !requests.empty() && peer_batch.lease_fresh_length >= kLeaseFreshMax &&
+                          shards_.now() < requests.back().received + 2 * held_.interval() &&
+                          shards_.now() > requests.back().received + held_.interval() / 2;
   requests.push_back({peer_batch.lease_request, shards_.now(), std::vector<Reply>(shards_.size()),
-                      shards_.size()});
+                      shards_.size(), is_on_time});
   if (requests.size() > kLeaseRequestsMax) {
     requests.pop_front();
   }

@@ -93,6 +93,7 @@ class LeaseExchange {
     Instant received;
     std::vector<Reply> replies;  // By shard.
     std::size_t open = 0;        // So many replies are not kFinal.
+    bool is_on_time = false;     // It has followed the last one as usual, and its lease is long.
   };
 
   void grant(NodeId node, LeaseRequest& request, Instant now);

@@ -52,7 +52,9 @@ void GroupExchange::take(Publish publish, Instant now) {
     append(std::move(publish));
     return;
   }
-  if (ways_.size() >= kGroupWaysMax && !ways_.contains(group)) {
+  const ServerIdentity& self = needs_.shards.identity();
+  if ((ways_.size() >= kGroupWaysMax && !ways_.contains(group)) ||
+      !(self.is_clustered || self.has(membership::Feature::kStraightToAll))) {
     send(std::move(publish), nullptr, {});
     return;
   }
@@ -133,6 +135,11 @@ std::uint64_t GroupExchange::ask(NodeId leader, records::GroupQuery query) {
     needs_.sessions.to(leader).group_queries.push_back(std::move(query));
   }
   return queries_;
+}
+
+void GroupExchange::hear(records::MemberHere member) {
+  update(member.group, [](GroupWay& way) { way.outdate_hint(); });
+  hints_.hear(std::move(member));
 }
 
 void GroupExchange::hear(NodeId from, records::PeerBatch& peer_batch) {

@@ -30,6 +30,7 @@ class GroupExchange final : private GroupWay::Port {
   void take(Publish publish, Instant now);
   // Refuses the held publishes of clients that a front has lost (P-22).
   void give_up(const records::GivenUp& lost);
+  void hear(records::MemberHere member);
   void hear(NodeId from, records::PeerBatch& peer_batch);
   // Call this in each turn, before entries are proposed.
   void advance(Instant now);

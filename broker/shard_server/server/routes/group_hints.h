@@ -4,6 +4,7 @@
 // Owned by the group exchange, used on its thread. Pure.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -17,6 +18,7 @@ class GroupHints {
  public:
   explicit GroupHints(LocalShards& shards) : shards_(shards) {}
 
+  void hear(records::MemberHere member);
   void ask(NodeId from, records::GroupQuery query);
   // Returns the hints that are due, each with the node that has asked.
   [[nodiscard]] std::vector<std::pair<NodeId, records::GroupHint>> take(Instant now);
@@ -29,14 +31,19 @@ class GroupHints {
     Instant until;
     // These were the last messages of the outboxes when the group's queue was first seen empty.
     std::optional<std::vector<records::OutboxDone>> given = {};
+    records::QueueSequence queued_before = {};  // On a single node, the group's next one then.
   };
 
   // Returns nothing if the query has to wait.
   [[nodiscard]] std::optional<records::GroupHint> answer(Asked& asked, shard::Shard& shard) const;
+  // Adds the members with room on a single node, where no shard has a list of them. Returns false
+  // if the group cannot be served straight.
+  [[nodiscard]] bool name_members_here(TenantId tenant, records::GroupHint& hint) const;
   [[nodiscard]] bool has_arrived(Asked& asked, const shard::Outboxes& outboxes) const;
 
   LocalShards& shards_;
   std::vector<Asked> asked_;
+  std::map<records::GroupId, std::map<std::uint64_t, records::MemberHere>> members_here_;
 };
 
 }  // namespace godwit::shard_server

@@ -49,6 +49,10 @@ void WitnessExchange::hear(NodeId from, const records::PeerBatch& peer_batch) {
   if (peer_batch.witness_query.number != 0) {
     needs_.sessions.to(from).witness_reply =
         witness().answer(from, peer_batch.witness_query, needs_.shards.now());
+    const bool is_routine =
+        needs_.shards.identity().is_spread && peer_batch.witness_query.shards.empty();
+    needs_.sessions.to(from).renew_by(needs_.shards.now() +
+                                      (is_routine ? needs_.held.interval() : Duration()));
   }
   if (is_edge(from)) {
     return;
