@@ -1,6 +1,6 @@
 """Measures what devices cost that send seldom, beside version 0.3.0, and prints one table.
 
-  steady_fleet.py --loads telemetry-1000 --only this --set cluster.beat=off    for tuning
+  steady_fleet.py --loads telemetry-1000 --only this --set beat=off    for tuning
   steady_fleet.py --peers --write                                              makes the table of docs/performance.md
 
 The options and the exit status are those of fleet.py.

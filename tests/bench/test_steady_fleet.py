@@ -69,16 +69,16 @@ class LossTest(unittest.TestCase):
 class RunTest(unittest.TestCase):
     def test_the_release_never_gets_a_beat(self) -> None:
         for load in STEADY.loads.values():
-            self.assertEqual(load.settings_of(RELEASED, ["cluster.beat=5"]), [])
+            self.assertEqual(load.settings_of(RELEASED, ["beat_milliseconds=5"]), [])
 
     def test_a_given_setting_replaces_that_of_the_load(self) -> None:
         load = STEADY.loads["commands-beat"]
-        self.assertEqual(load.settings_of(THIS, []), ["cluster.beat=20"])
-        self.assertEqual(load.settings_of(THIS, ["cluster.beat=off"]), ["cluster.beat=off"])
+        self.assertEqual(load.settings_of(THIS, []), ["beat_milliseconds=20"])
+        self.assertEqual(load.settings_of(THIS, ["beat_milliseconds=5"]), ["beat_milliseconds=5"])
 
     def test_a_node_alone_gets_the_beat_and_nothing_else_of_a_cluster(self) -> None:
-        with contextlib.closing(Nodes(GODWIT, PortSource(), 1, ["cluster.beat=5"])) as nodes:
-            self.assertEqual([word for word in nodes.home.command if word.startswith("cluster.")], ["cluster.beat=5"])
+        with contextlib.closing(Nodes(GODWIT, PortSource(), 1, ["beat_milliseconds=5"])) as nodes:
+            self.assertEqual([word for word in nodes.home.command if word.startswith(("cluster.", "beat"))], ["beat_milliseconds=5"])
 
     def test_floor_and_peers_take_only_the_chosen_loads(self) -> None:
         for words, kinds in (("telemetry-200", [others.Floor]), ("telemetry-200 --only this", []),
@@ -88,7 +88,7 @@ class RunTest(unittest.TestCase):
             self.assertEqual([one.kind for one in STEADY.comparisons(arguments)], kinds, words)
 
     def test_wrong_options_are_refused(self) -> None:
-        for words in ("--loads thin", "--set beat", "--set =1", "--write --set cluster.beat=5"):
+        for words in ("--loads thin", "--set beat", "--set =1", "--write --set beat_milliseconds=5"):
             with self.subTest(words), contextlib.redirect_stderr(io.StringIO()), self.assertRaises(SystemExit):
                 fleet.parse(words.split(), STEADY)
 

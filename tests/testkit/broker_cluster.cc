@@ -95,7 +95,7 @@ void BrokerCluster::start_edge(std::size_t place) {
 
 void BrokerCluster::await_ready(std::size_t place) {
   for (const Instant end = now_ + kAwaitedMax; !node(place).shards().server().is_ready();
-       pass(kRound)) {
+       pass(round_)) {
     ASSERT_LT(now_, end) << "node " << place << " is not ready";
   }
 }
@@ -104,7 +104,7 @@ void BrokerCluster::stop(std::size_t place) {
   node(place).shards().server().leave();
   node(place).stop();
   for (const Instant end = now_ + kAwaitedMax;
-       node(place).connection_count() > 0 || !node(place).shards().kit().may_end(); pass(kRound)) {
+       node(place).connection_count() > 0 || !node(place).shards().kit().may_end(); pass(round_)) {
     ASSERT_LT(now_, end) << "node " << place << " does not end";
   }
   kill(place);
@@ -129,16 +129,17 @@ void BrokerCluster::pass(Duration time) {
       if (nodes_.at(place) != nullptr && place != stalled_) {
         node(place).settle();
         shard_server::ToPeers sent = node(place).shards().kit().take_to_peers();
+        batches_ += sent.frames.size() + sent.peer_batches.size();
         for (const auto& one : sent.peer_batches) {
           read_queries_ += one.peer_batch.read_queries.size();
         }
         network_.take_from(place, std::move(sent), now_);
       }
     }
-    now_ += kRound;
+    now_ += round_;
     for (const auto& node : nodes_) {
       if (node != nullptr) {
-        node->pass_time(kRound);
+        node->pass_time(round_);
         node->shards().wake();
       }
     }

@@ -78,9 +78,12 @@ class BrokerCluster {
   }
   // Returns how many ReadQueries the nodes have sent each other.
   [[nodiscard]] std::size_t read_queries() const { return read_queries_; }
+  // Returns how many Raft frames and peer batches they have sent.
+  [[nodiscard]] std::size_t batches() const { return batches_; }
+  // Sets the step of the clock, which is also the time from one node to another.
+  void set_round(Duration round) { round_ = round; }
 
  private:
-  static constexpr Duration kRound = std::chrono::milliseconds(5);
   static constexpr Duration kSoon = std::chrono::milliseconds(200);
 
   WorldOptions options_;
@@ -92,6 +95,8 @@ class BrokerCluster {
   shard_server::ServerNetwork network_;
   std::optional<std::size_t> stalled_;
   std::size_t read_queries_ = 0;
+  std::size_t batches_ = 0;
+  Duration round_ = std::chrono::milliseconds(5);
 };
 
 }  // namespace godwit::testkit

@@ -59,7 +59,8 @@ FrontWorld::FrontWorld(const WorldOptions& options)
                                         .memory_use = memory_use,
                                         .rates = options.rates,
                                         .rate_ledger = rate_ledger,
-                                        .retained_writes = retained_writes};
+                                        .retained_writes = retained_writes,
+                                        .beat = options.beat};
     Thread& thread = threads_[i];
     thread.front = std::make_unique<front::Front>(settings, policy, random_, *thread.metrics,
                                                   Log(log_sink), now_);

@@ -71,6 +71,7 @@ struct WorldOptions {
   bool client_events = false;
   std::shared_ptr<const front::RatePlan> rates = nullptr;
   HashKey placement_key{3, 4};
+  front::BeatSettings beat = {};
 };
 
 class WorldShards;

@@ -332,6 +332,7 @@ Duration NodeKit::take_time_spent() {
 
 void NodeKit::cycle() {
   const std::vector<replica::CommitWork> works = std::exchange(gathered_, {});
+  syncs_ += replica::wants_sync(works) ? 1U : 0U;
   commit_cycle_->run(works);
   for (const replica::CommitWork& work : works) {
     finished_.push_back(finished(work));

@@ -105,6 +105,7 @@ class NodeKit final : public Clock, public Random, private TurnOutput {
   void turn_alone();
   // Runs a commit cycle on the gathered work; the shard thread gets the result in its next turn.
   void cycle();
+  [[nodiscard]] std::size_t syncs() const { return syncs_; }
   // Runs a cycle up to the rows of its creation, without their markers. The process must end then.
   void cycle_without_markers(Disk& disk);
   // Returns the change of the record and the replicas that the next cycle writes, or null.
@@ -167,6 +168,7 @@ class NodeKit final : public Clock, public Random, private TurnOutput {
   MetricSheet sheet_;
   raft::Probe probe_{sheet_};
   std::unique_ptr<replica::CommitCycle> commit_cycle_;
+  std::size_t syncs_ = 0;
   std::unique_ptr<ShardServer> server_;
   std::unique_ptr<ShardTurn> turn_;
   std::vector<Answers::One> answers_;

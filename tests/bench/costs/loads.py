@@ -59,13 +59,13 @@ LOADS = {
     "pairs": Load(partial(traffic.by_godwit_load, **PAIRS)),
 }
 
-FIXED_BEAT = ("cluster.beat=20",)
+LONG_BEAT = ("beat_milliseconds=20",)
 STEADY_LOADS = {
     "telemetry-200": Load(steady.Traffic(steady.TELEMETRY, 200)),
     "telemetry-1000": Load(steady.Traffic(steady.TELEMETRY, 1000)),
     "telemetry-5000": Load(steady.Traffic(steady.TELEMETRY, 5000)),
-    "telemetry-beat": Load(steady.Traffic(steady.TELEMETRY, 1000), new_settings=FIXED_BEAT),
-    "commands-beat": Load(steady.Traffic(steady.COMMANDS, 1000), new_settings=FIXED_BEAT),
+    "telemetry-beat": Load(steady.Traffic(steady.TELEMETRY, 1000), new_settings=LONG_BEAT),
+    "commands-beat": Load(steady.Traffic(steady.COMMANDS, 1000), new_settings=LONG_BEAT),
     "narrow-200": Load(steady.Traffic(steady.NARROW, 200)),
     "narrow-8000": Load(steady.Traffic(steady.NARROW, 8000, seconds_max=8, counts_drops=True)),
     "telemetry-alone": Load(steady.Traffic(steady.TELEMETRY, 1000), nodes=1),

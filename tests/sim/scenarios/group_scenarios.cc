@@ -11,6 +11,11 @@ namespace {
 
 using std::chrono::milliseconds;
 
+ConnectSpec narrow(ConnectSpec spec = persistent_v5()) {
+  spec.receive_maximum = 20;
+  return spec;
+}
+
 // The group is in shard 0, and the publisher at the leader of shard 2.
 class Straight : public Scenario {
  protected:
@@ -154,6 +159,51 @@ TEST_F(Straight, a_small_receive_maximum_keeps_the_group_in_its_shard) {
   run(40, 2);
   expect_each_once_in_order();
   EXPECT_EQ(sent("straight"), 0);
+}
+
+TEST_F(Straight, bursts_wait_in_the_queue_of_a_narrow_member) {
+  works(join(1, narrow()));
+  warm_up();
+  const std::uint64_t before = entries(0);
+  run(1, 100);
+  expect_each_once_in_order();
+  EXPECT_EQ(entries(0), before);
+  EXPECT_EQ(sent("queued"), 16);
+}
+
+TEST_F(Straight, a_narrow_member_that_stalls_keeps_only_its_window) {
+  TestClient& stuck = join(1, narrow());
+  TestClient& other = works(join(2));
+  warm_up();
+  run(10, 80);
+  run(100, 0);
+  EXPECT_EQ(got_[&other].size(), sent_ - 20);
+  works(stuck);
+  run(30, 4);
+  expect_each_once();
+  EXPECT_GT(got_[&stuck].size(), 60U);
+}
+
+TEST_F(Straight, the_queue_of_a_narrow_member_returns_after_a_restart_of_all_nodes) {
+  join(1, narrow());
+  run(10, 10);
+  run(10, 0);
+  ASSERT_EQ(publisher_->packets.size(), 100U);
+  for (std::size_t place = 0; place < 3; ++place) {
+    cluster_.kill(place);
+    cluster_.start(place);
+  }
+  pass(15);
+  EXPECT_EQ(received(join(2)).size(), 80U);
+}
+
+TEST_F(Straight, the_queue_of_a_narrow_member_returns_when_its_session_ends) {
+  TestClient& leaving = join(1, narrow({}));
+  works(join(2));
+  warm_up();
+  run(3, 40);
+  leaving.drop();
+  expect_each_once();
 }
 
 TEST_F(Straight, waits_for_what_the_group_has_given_out) {

@@ -137,6 +137,11 @@ TEST_F(Level4Codec, gives_back_what_is_stored_for_a_lost_shard) {
   EXPECT_FALSE(decode_entry(encode(entry)).has_value());
 }
 
+TEST_F(Level4Codec, gives_back_the_straight_messages_of_a_queue) {
+  const SessionRow row{.straight = {from_milliseconds(7), 300, true}};
+  EXPECT_TRUE(decode_session(encode(row)).value() == row);
+}
+
 TEST_F(Level4Codec, gives_back_the_news_of_an_outage) {
   PeerBatch batch;
   batch.parked.push_back({ShardId(1), ShardId(3), LaneSequence(4)});

@@ -269,12 +269,14 @@ void SimClient::watch(mqtt::Sender sender, ByteView packet) {
       // A second answer could be taken for the answer to the next message with this id.
       complain("wrong-answer",
                fmt::format("was answered once more for id {}", ack.packet_id.value()));
-    } else if (!mqtt::is_error(ack.reason_code)) {
+      return;
+    }
+    if (!mqtt::is_error(ack.reason_code)) {
       found->second->taken = std::min(found->second->taken, history_.stamp());
-      const auto number = found->second->number;
-      if (frame.type == kPubrec && std::exchange(last_pubrec_, number) > number) {
-        complain("wrong-answer", fmt::format("got the PUBREC of #{} after a later one", number));
-      }
+    }
+    const auto number = found->second->number;
+    if (frame.type == kPubrec && std::exchange(last_pubrec_, number) > number) {
+      complain("wrong-answer", fmt::format("got the PUBREC of #{} after a later one", number));
     }
   }
 }

@@ -22,7 +22,7 @@ shard_server::ServerLimits limits_of(const Plan& plan) {
     limits.piece_bytes =
         static_cast<std::uint32_t>(plan.line.number("pieces", 1'000 + chance.below(1'000)));
     limits.straight_warm_up = 1;
-    limits.straight_window_min = 1;
+    limits.straight_window_min = limits.straight_window_min_at_level_3 = 1;
   }
   if (plan.line.has("short_logs")) {
     limits.unwritten_time_max = std::chrono::milliseconds(1 + sim::mix(plan.seed) % 400);
@@ -30,6 +30,9 @@ shard_server::ServerLimits limits_of(const Plan& plan) {
   }
   if (plan.line.has("narrow")) {
     limits.waiting_bytes_max = limits.outbox_bytes_max = 4'000 + plan.line.number("narrow");
+  }
+  if (plan.line.has("beat")) {
+    limits.link_delay = shard_server::with_delays({}).link_delay;
   }
   limits.workers = static_cast<std::uint16_t>(plan.line.number("workers", 1));
   return limits;
@@ -48,6 +51,9 @@ testkit::WorldOptions front_options_of(const Plan& plan, const Script& script) {
   if (const std::size_t tight = plan.line.number("tight"); tight % 2 == 1) {
     options.limits.send_window_max = static_cast<std::uint16_t>(4 + tight % 17);
     options.turn.fanout_receivers_max = 1 + tight % 3;
+  }
+  if (plan.line.has("beat")) {
+    options.beat = {front::BeatMode::kFixed, plan.line.time("beat")};
   }
   for (const Line& line : script) {
     if (line.verb == "client" && line.has("queue")) {

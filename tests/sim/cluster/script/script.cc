@@ -60,7 +60,7 @@ namespace {
 // A misspelt name would leave its fault out silently.
 std::string known_name(const std::string& name) {
   static constexpr std::string_view kNumberNames =
-      " batch_delay batches chunks clean count delay drop edges empty every expiry for former "
+      " batch_delay batches beat chunks clean count delay drop edges empty every expiry for former "
       "frame_delay frames groups guest keep_alive lazy letters level made memory mixed most narrow "
       "no_local nodes noticed once oneway outdated partners patience pieces planned qos queue "
       "recopy refuses retain retained room row seed shards short_logs size skew skip socket some "

@@ -1,0 +1,108 @@
+// On a single node too, the messages of a shared group go straight to persistent members (P-11).
+
+#include <algorithm>
+
+#include "broker/shard_server/driver_options.h"
+#include "tests/sim/scenarios/scenario.h"
+
+namespace godwit::testkit {
+namespace {
+
+class LoneGroup : public testing::TestWithParam<std::uint16_t> {
+ protected:
+  struct Worker {
+    TestClient* client;
+    bool works = true;
+    std::vector<int> got = {};
+  };
+
+  Worker& join(std::uint16_t window, ConnectSpec spec = persistent_v5()) {
+    spec.receive_maximum = window;
+    TestClient& client = world_.connect("worker-" + std::to_string(workers_.size()), spec);
+    Bytes raw;
+    client.send(make_subscribe(raw, "$share/g/t", {.qos = mqtt::Qos::kAtLeastOnce}, 1));
+    client.expect<mqtt::Suback>();
+    return workers_.emplace_back(Worker{&client});
+  }
+  // Publishes `each` messages in each step of 10 ms.
+  void run(int steps, int each, std::size_t filler = 0) {
+    for (int step = 0; step < steps; ++step) {
+      for (int one = 0; one < each; ++one) {
+        ++sent_;
+        publisher_.push(make_publish("t", std::to_string(sent_) + std::string(filler, ' '),
+                                     mqtt::Qos::kAtLeastOnce, sent_));
+      }
+      world_.settle();
+      world_.advance(std::chrono::milliseconds(10));
+      std::ranges::for_each(workers_, work);
+    }
+  }
+  static void work(Worker& worker) {
+    if (!worker.works) {
+      return;
+    }
+    for (const mqtt::Publish& one : worker.client->take_publishes()) {
+      worker.got.push_back(std::stoi(std::string(as_text(one.payload))));
+      worker.client->push(make_ack(mqtt::PacketType::kPuback, one.packet_id));
+    }
+  }
+  std::uint64_t entries() {
+    std::uint64_t sum = 0;
+    for (const shard_server::LocalShard& local : world_.shards().server().shards()) {
+      sum += local.replica->applied().value();
+    }
+    return sum;
+  }
+  std::int64_t straight() { return world_.metric("godwit_shared_messages_total", "straight"); }
+
+  shard_server::Disk disk_;
+  WorldProcess process_{disk_, 1, Instant(std::chrono::hours(1)), shard_server::with_delays({})};
+  FrontWorld world_{{.thread_count = GetParam(), .seed = GetParam(), .process = &process_}};
+  TestClient& publisher_ = world_.connect("publisher");
+  std::deque<Worker> workers_;
+  std::uint16_t sent_ = 0;
+};
+
+TEST_P(LoneGroup, a_message_costs_one_entry_and_the_order_holds) {
+  join(20);
+  join(1'000);
+  run(10, 10);
+  const std::uint64_t before = entries();
+  run(200, 1);
+  EXPECT_LE(entries() - before, 210U);
+  for (const Worker& one : workers_) {
+    EXPECT_EQ(one.got.size(), 150U);
+    EXPECT_TRUE(std::ranges::is_sorted(one.got));
+  }
+}
+
+TEST_P(LoneGroup, a_member_that_stalls_keeps_only_its_window) {
+  join(20).works = false;
+  Worker& other = join(100);
+  run(150, 10);
+  run(150, 0);
+  EXPECT_GT(straight(), 1'000);
+  EXPECT_EQ(other.got.size(), sent_ - 20U);
+}
+
+TEST_P(LoneGroup, a_clean_member_gets_its_share_at_once) {
+  join(20);
+  run(200, 1);
+  Worker& clean = join(20, {});
+  run(20, 1);
+  EXPECT_EQ(clean.got.size(), 10U);
+}
+
+TEST_P(LoneGroup, a_message_that_is_too_large_for_one_member_goes_to_another) {
+  ConnectSpec small = persistent_v5();
+  small.maximum_packet_size = 100;
+  join(20, small);
+  Worker& other = join(20);
+  run(50, 1, 200);
+  EXPECT_EQ(other.got.size(), 50U);
+}
+
+INSTANTIATE_TEST_SUITE_P(Threads, LoneGroup, testing::Values(1, 3));
+
+}  // namespace
+}  // namespace godwit::testkit
