@@ -137,6 +137,13 @@ void suit_to_logs(rocksdb::ColumnFamilyOptions& family, const Engine& engine) {
   family.memtable_insert_with_hint_prefix_extractor = std::make_shared<GroupOfEntry>(engine);
   // Under load most entries are removed before they leave the first level.
   family.compression_per_level = {rocksdb::kNoCompression, family.compression};
+  // A log is read seldom, and then in order. Its cost is that of writing its blocks again.
+  auto table = *family.table_factory->GetOptions<rocksdb::BlockBasedTableOptions>();
+  table.block_size = std::size_t{64} << 10U;
+  family.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
+  // Each new table overlaps the whole next level, since it has entries of all groups.
+  family.level0_file_num_compaction_trigger = 8;
+  family.level0_slowdown_writes_trigger = 24;
 }
 
 void suit_to_payloads(rocksdb::ColumnFamilyOptions& family) {

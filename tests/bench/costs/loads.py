@@ -30,6 +30,10 @@ def _bench(words: str, rate: int = traffic.UNREACHABLE_RATE) -> Measure:
     return partial(traffic.by_godwit_bench, words=words, rate=rate)
 
 
+def _sustained(measure: Measure) -> Measure:
+    return lambda nodes, generators: measure(nodes, dataclasses.replace(generators, seconds=60))
+
+
 FLEET = "commands --devices 1000 --servers 20"
 ONE_SESSION = partial(traffic.by_godwit_load, qos=1, size=256, window=60, kept="subscribers")
 # Other brokers take this load too. They replicate only for persistent sessions, which they open slowly.
@@ -71,5 +75,6 @@ STEADY_LOADS = {
     "telemetry-alone": Load(steady.Traffic(steady.TELEMETRY, 1000), nodes=1),
     "waiting": Load(steady.Traffic(steady.WAITING), rounds=3),
     "fleet": LOADS["fleet"],
+    "fleet-long": Load(_sustained(_bench(FLEET))),
     "idle-nine": Load(steady.idle, nodes=9, come_to_rest=steady.spread_and_rest),
 }
