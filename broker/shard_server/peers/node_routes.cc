@@ -5,10 +5,10 @@
 #include <utility>
 
 #include "base/check.h"
-#include "base/encoding/big_endian.h"
 #include "base/encoding/siphash.h"
 #include "base/telemetry/rare_branch.h"
 #include "broker/mqtt/text/topic.h"
+#include "broker/shard_server/common/first_number.h"
 #include "broker/shard_server/common/mutant.h"
 
 namespace godwit::shard_server {
@@ -33,7 +33,7 @@ NodeRoutes::NodeRoutes(const records::LaneId& process, std::uint16_t thread_coun
                        PeerSessions& peer_sessions)
     : thread_count_(thread_count),
       peer_sessions_(peer_sessions),
-      first_version_((BigEndianReader(process.bytes).number(4) << kCountBits) + 1),
+      first_version_((first_number(process, 32) << kCountBits) + 1),
       version_(first_version_) {}
 
 std::uint64_t NodeRoutes::hash_of(const Route& route) {

@@ -74,7 +74,6 @@ class OutageExchange {
   std::map<ShardId, Outage> outages_;  // These shards give no lease.
   std::map<ShardId, Instant> holds_;   // See FrontRoutes::hold_at.
   std::deque<Instant> queries_;        // The times of the latest, up to `last_query_`.
-  // The numbers begin with a part of the process's id, so no reply to an earlier process fits.
   std::uint64_t last_query_ = first_number(needs_.shards.identity().process);
   Instant next_look_ = Instant::min();
 };

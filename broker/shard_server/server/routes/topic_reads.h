@@ -66,7 +66,6 @@ class TopicReads {
   AnswerRouter& router_;
   std::map<std::pair<ShardId, ShardId>, Round> rounds_;  // By the shards of topics and readers.
   std::map<std::tuple<NodeId, ShardId, ShardId>, Held> held_;  // By the asker, and the same two.
-  // The numbers begin with a part of the process's id, so no reply to an earlier process fits.
   std::uint64_t last_number_ = first_number(shards_.identity().process);
 };
 
