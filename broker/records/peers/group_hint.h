@@ -34,6 +34,8 @@ struct GroupHint {
   // are 0 if the group cannot be served straight.
   std::uint64_t waiting = 0;
   std::uint64_t served = 0;
+  // On a single node, the members have all messages of the group's queue before this one.
+  QueueSequence arrived_before = {};
 };
 
 }  // namespace godwit::records

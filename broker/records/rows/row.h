@@ -120,7 +120,7 @@ struct LiveTopic {
   friend bool operator==(const LiveTopic&, const LiveTopic&) = default;
 };
 
-// The messages at the head of a member's queue that have come straight (P-11).
+// The messages in a member's queue that have come straight (P-11).
 struct StraightRow {
   ShardTime due;  // None of them has to go back before this time.
   std::uint32_t queued = 0;

@@ -16,16 +16,21 @@ using records::WindowState;
 
 // --- the session of a member ---------------------------------------------------------------------
 
-bool SessionDelivery::return_head(DurableSession& session) {
-  auto row = pop(session);
-  if (!row) {
-    return false;
-  }
+void SessionDelivery::return_straight(DurableSession& session) {
   sessions_.touch(session);
-  row->message.of_group = !planted(Mutant::kQueuedStraightIsLost);
-  unwanted_.push_back(std::move(row->message));
-  ++effects_->returned;
-  return true;
+  std::vector<QueueRow> kept;
+  while (auto row = session.queue.empty() ? std::nullopt : pop(session)) {
+    if (!is_straight(row->message, bodies_)) {
+      kept.push_back(*std::move(row));
+      continue;
+    }
+    row->message.of_group = !planted(Mutant::kQueuedStraightIsLost);
+    unwanted_.push_back(std::move(row->message));
+    ++effects_->returned;
+  }
+  for (QueueRow& row : kept) {
+    push(session, std::move(row));
+  }
 }
 
 void SessionDelivery::leave_to_others(const DurableSession& session, QueuedMessage message) {

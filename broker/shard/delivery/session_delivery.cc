@@ -118,7 +118,8 @@ void SessionDelivery::put_in_queue(DurableSession& session, QueueRow row) {
     drop_for_room(session, row.message);
     return;
   }
-  if (session.row.straight.queued > 0 && !fits_queue(session, size)) {
+  if (session.row.straight.queued > 0 &&
+      (!fits_queue(session, size) || session.queue.size() >= 2 * StraightMessages::kQueuedMax)) {
     straight_.give_up(session);
   }
   // A group would offer a message for ever that is too large for the empty queue.
@@ -140,6 +141,11 @@ void SessionDelivery::put_in_queue(DurableSession& session, QueueRow row) {
       drop_for_room(session, oldest->message);
     }
   }
+  push(session, std::move(row));
+}
+
+void SessionDelivery::push(DurableSession& session, QueueRow row) {
+  const std::uint64_t size = row.message.size_bytes;
   session.row.queued_bytes += size;
   session.queue.push(std::move(row));
   Queued& queued = sessions_.queued();
@@ -147,7 +153,7 @@ void SessionDelivery::put_in_queue(DurableSession& session, QueueRow row) {
   ++queued.unwritten;
   queued.bytes += static_cast<std::int64_t>(size);
   queued.bounds[session.slot.value()] = static_cast<std::uint32_t>(session.queue.size());
-  if (!drops) {
+  if (session.row.refuses) {
     review_fullness(session, sessions_, *effects_);
   }
 }
@@ -161,7 +167,7 @@ std::optional<QueueRow> SessionDelivery::pop(DurableSession& session) {
   session.row.queued_bytes -= row.message.size_bytes;
   --sessions_.queued().messages;
   sessions_.queued().bytes -= static_cast<std::int64_t>(row.message.size_bytes);
-  if (session.row.straight.queued > 0) {
+  if (session.row.straight.queued > 0 && is_straight(row.message, bodies_)) {
     straight_.popped(session);
   }
   if (session.row.is_full) {

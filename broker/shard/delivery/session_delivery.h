@@ -101,7 +101,8 @@ class SessionDelivery {
   void deliver(DurableSession& session, InFlight& entry, bool dup);
   // Takes the oldest message from the queue. Returns nothing if it cannot be read.
   std::optional<records::QueueRow> pop(DurableSession& session);
-  bool return_head(DurableSession& session);
+  void push(DurableSession& session, records::QueueRow row);
+  void return_straight(DurableSession& session);
   void put_in_queue(DurableSession& session, records::QueueRow row);
   // Gives a message for which there is no room back to its shared group, where another member may
   // have room. Returns false if the message did not come from a group.
@@ -141,7 +142,7 @@ class SessionDelivery {
   std::vector<records::SessionNumber> crowding_;
   ShareCounts finished_;
   StraightMessages straight_{{sessions_, bodies_, now_, finished_,
-                              [this](DurableSession& session) { return return_head(session); }}};
+                              [this](DurableSession& session) { return_straight(session); }}};
 };
 
 }  // namespace godwit::shard

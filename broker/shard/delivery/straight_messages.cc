@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "base/telemetry/rare_branch.h"
-#include "broker/records/member_report.h"
 #include "broker/shard/delivery/full_queue.h"
 #include "broker/shard/mutant.h"
 
@@ -14,8 +13,6 @@ namespace {
 constexpr std::chrono::milliseconds kStraightWaitMax(1'000);
 // The groups skip a member from kMemberWindowMax waiting messages on, until so few are left.
 constexpr std::uint32_t kStraightQueuedLow = records::kMemberWindowMax / 2;
-// This leaves room for what three nodes send until they hear of that.
-constexpr std::uint32_t kStraightQueuedMax = 4 * records::kMemberWindowMax;
 
 void count_for_all_groups(const DurableSession& session, ShareCounts& counts) {
   for (const auto& [filter, options] : session.shared) {
@@ -60,8 +57,7 @@ void StraightMessages::count(DurableSession& session) {
 bool StraightMessages::may_queue(const DurableSession& session, std::uint32_t bytes) const {
   const records::SessionRow& row = session.row;
   if (row.receive_maximum >= records::kMemberWindowMax || row.refuses || session.window.empty() ||
-      row.straight.queued != session.queue.size() || row.straight.queued >= kStraightQueuedMax ||
-      !fits_queue(session, bytes)) {
+      session.queue.size() >= kQueuedMax || !fits_queue(session, bytes)) {
     return false;
   }
   const records::WindowRow& oldest = session.window.front().row;
@@ -95,13 +91,14 @@ void StraightMessages::popped(DurableSession& session) {
 
 void StraightMessages::give_up(DurableSession& session) {
   count(session);
-  while (session.row.straight.queued > 0 && needs_.return_head(session)) {
+  if (session.row.straight.queued > 0) {
+    needs_.return_queued(session);
   }
 }
 
 void StraightMessages::give_up_overdue() {
   std::uint32_t returned = 0;  // The rest is left to the next entry.
-  while (!dues_.empty() && dues_.begin()->first <= needs_.now && returned < kStraightQueuedMax) {
+  while (!dues_.empty() && dues_.begin()->first <= needs_.now && returned < kQueuedMax) {
     DurableSession& session = *needs_.sessions.find(dues_.begin()->second);
     dues_.erase(dues_.begin());
     const records::QueueRow* first = session.queue.front(needs_.sessions.store_of(session));

@@ -1,6 +1,6 @@
 // StraightMessages looks after the messages of shared groups that have come straight to a member
 // (P-11). No group counts them, until the member falls behind. For a narrow window they may wait in
-// the queue. They are always its head then, so that they can go back at any time.
+// the queue, while that is so short that one entry can take them out again.
 //
 // SessionDelivery owns this object and uses it on the shard's thread.
 #pragma once
@@ -11,6 +11,7 @@
 #include <string>
 #include <utility>
 
+#include "broker/records/member_report.h"
 #include "broker/shard/state/bodies.h"
 #include "broker/shard/state/sessions.h"
 
@@ -22,16 +23,21 @@ using ShareCounts = std::map<std::pair<records::SessionNumber, std::string>, std
 // Returns the filter of the shared subscription that brought the message, if there is one.
 [[nodiscard]] std::optional<std::string> share_of(const records::QueuedMessage& message,
                                                   Bodies& bodies);
+[[nodiscard]] inline bool is_straight(const records::QueuedMessage& message, Bodies& bodies) {
+  return !message.of_group && share_of({.body = message.body, .of_group = true}, bodies);
+}
 
 class StraightMessages {
  public:
+  // This leaves room for what three nodes send until they hear that the member is full.
+  static constexpr std::size_t kQueuedMax = std::size_t{4} * records::kMemberWindowMax;
+
   struct Needs {
     Sessions& sessions;
     Bodies& bodies;
     const records::ShardTime& now;
     ShareCounts& finished;
-    // Gives the head of the queue back to its group. Returns false if it cannot be read.
-    std::function<bool(DurableSession&)> return_head;
+    std::function<void(DurableSession&)> return_queued;  // It gives them back to their groups.
   };
   explicit StraightMessages(Needs needs) : needs_(std::move(needs)) {}
 

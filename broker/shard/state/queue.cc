@@ -154,6 +154,7 @@ void Queue::flush(const QueueStore& store, storage::Batch& to) {
     const Bytes key = store.keys.page(store.session, page.front().sequence);
     Bytes value = records::encode(page, page.front().sequence);
     storage::seal(key, value);
+    store.writer.forget(Table::kQueue, key);  // Its rows may have left the queue and come back.
     to.put(Table::kQueue, key, value);
     stored_ += static_cast<std::uint32_t>(count);
     if (planted(Mutant::kOnePageWritten)) {

@@ -20,6 +20,8 @@ class StateWriter {
   // Puts a row that may be in the store already.
   void put(storage::Table table, Bytes key, Bytes value);
   void remove(storage::Table table, const Bytes& key);
+  // Forgets the change of a row that is put into the batch directly.
+  void forget(storage::Table table, const Bytes& key) { changes_.at(place(table)).erase(key); }
 
   // Calls `visit(key, value)` for each changed row of a table, in the order of the keys. A null
   // value means that the row is removed.

@@ -42,13 +42,17 @@ GroupWay::GroupWay(Port& port, const Publish& first, std::uint32_t warm_up)
 
 // --- messages ------------------------------------------------------------------------------------
 
-void GroupWay::take(Publish publish, Instant now) {
+void GroupWay::take(Publish publish, records::QueueSequence behind, Instant now) {
   last_used_ = now;
-  if (held_.empty() && may_send(now)) {
+  if (counted_++ % records::kMemberWindowMax == 0 &&
+      std::exchange(counts_since_, now) + kPatience > now && counted_ > 1) {
+    flooded_until_ = now + kPatience;
+  }
+  if (held_.empty() && may_send(behind, now)) {
     send(std::move(publish));
   } else {
     held_bytes_ += publish.record.size();
-    held_.push_back({std::move(publish), now});
+    held_.push_back({std::move(publish), now, behind});
   }
   if (warm_up_ == 0) {
     begin_round_if_due(now);
@@ -57,9 +61,25 @@ void GroupWay::take(Publish publish, Instant now) {
   }
 }
 
-bool GroupWay::may_send(Instant now) const {
-  return mode_ == Mode::kQueued || (mode_ == Mode::kStraight && sent_ < allowed_ &&
-                                    now < heard_ + hint_interval() + kHintGrace);
+// The group may have begun anew, and its sequences with it.
+void GroupWay::outdate_hint() {
+  allowed_ = equal_hints_ = 0;
+  arrived_before_ = {};
+  round_.reset();
+}
+
+void GroupWay::make_way(Instant now) {
+  const Mode before = std::exchange(mode_, Mode::kQueued);
+  release(now);
+  if (before == Mode::kStraight || before == Mode::kJoining) {
+    enter(Mode::kJoining);
+  }
+}
+
+bool GroupWay::may_send(records::QueueSequence behind, Instant now) const {
+  return mode_ == Mode::kQueued ||
+         (mode_ == Mode::kStraight && sent_ < allowed_ && behind <= arrived_before_ &&
+          now < heard_ + hint_interval() + kHintGrace);
 }
 
 Duration GroupWay::hint_interval() const {
@@ -81,7 +101,7 @@ void GroupWay::send(Publish publish) {
 }
 
 void GroupWay::release(Instant now) {
-  for (; !held_.empty() && may_send(now); held_.pop_front()) {
+  for (; !held_.empty() && may_send(held_.front().behind, now); held_.pop_front()) {
     Held& one = held_.front();
     held_bytes_ -= one.publish.record.size();
     // P-14: whole seconds count, as in a lane.
@@ -149,11 +169,14 @@ void GroupWay::advance(Instant now) {
   }
   const auto leader = round_ && settle(round_->ends) ? port_.reached_leader(shard_) : std::nullopt;
   if (leader && std::exchange(round_->asked, *leader) != *leader) {
-    round_->number = port_.ask(*leader, {.tenant = tenant_,
-                                         .group = group_,
-                                         .after = last_member_,
-                                         .awaits_room = mode_ != Mode::kQueued,
-                                         .awaits_lanes = mode_ != Mode::kStraight});
+    round_->number = port_.ask(
+        *leader,
+        {.tenant = tenant_,
+         .group = group_,
+         .after = last_member_,
+         .awaits_room = mode_ != Mode::kQueued && (port_.is_clustered() || now < flooded_until_),
+         .awaits_lanes = mode_ != Mode::kStraight ||
+                         (!held_.empty() && held_.back().behind > arrived_before_)});
   }
 }
 
@@ -172,6 +195,7 @@ void GroupWay::hear(records::GroupHint hint, Instant now) {
   }
   std::erase_if(hint.members,
                 [&](const HintedMember& one) { return !port_.reached_leader(one.shard); });
+  const Instant begun = round_->begun;
   allowed_ = round_->sent + hint.members.size() * records::kMemberWindowMax;
   if (mode_ == Mode::kQueued) {
     enter(!hint.members.empty() || would_drain(hint, now) ? Mode::kJoining : Mode::kQueued);
@@ -188,6 +212,12 @@ void GroupWay::hear(records::GroupHint hint, Instant now) {
   equal_hints_ = hint.members == hint_.members ? equal_hints_ + 1 : 0;
   if (equal_hints_ == 0) {
     beat_turns_.begin_anew(hint.members.size());
+  }
+  if (hint.arrived_before != records::QueueSequence()) {
+    arrived_before_ = hint.arrived_before;
+    for (Held& one : held_) {
+      one.behind = one.since < begun ? records::QueueSequence() : one.behind;
+    }
   }
   hint_ = std::move(hint);
   heard_ = now;

@@ -37,6 +37,7 @@ class GroupWay {
     [[nodiscard]] virtual bool has_taken(ShardId shard, records::LaneSequence end) const = 0;
     // Returns the leader of the shard, if this node reaches it.
     [[nodiscard]] virtual std::optional<NodeId> reached_leader(ShardId shard) const = 0;
+    [[nodiscard]] virtual bool is_clustered() const = 0;
     // Sends the query under a new number, and returns that.
     virtual std::uint64_t ask(NodeId leader, records::GroupQuery query) = 0;
   };
@@ -44,10 +45,17 @@ class GroupWay {
   // The first `warm_up` messages pass the group's shard, so a quiet group causes no queries.
   GroupWay(Port& port, const Publish& first, std::uint32_t warm_up);
 
-  void take(Publish publish, Instant now);
+  // The message must not overtake those of the group's queue before `behind`.
+  void take(Publish publish, records::QueueSequence behind, Instant now);
+  // Call this before another message goes to the group's shard. Those that are held go ahead of it.
+  void make_way(Instant now);
+  // Later messages wait for all that is in the lane to the group's shard.
+  void follow(records::LaneSequence end) { ends_[shard_] = end; }
+  [[nodiscard]] ShardId shard() const { return shard_; }
+  [[nodiscard]] TenantId tenant() const { return tenant_; }
   void hear(records::GroupHint hint, Instant now);
   // Makes the next straight message wait for a new hint.
-  void outdate_hint() { allowed_ = equal_hints_ = 0; }
+  void outdate_hint();
   // Call this in each turn while the way is active.
   void advance(Instant now);
   // Sends all held messages to the group's shard at once.
@@ -72,10 +80,11 @@ class GroupWay {
   struct Held {
     Publish publish;
     Instant since;
+    records::QueueSequence behind;
   };
 
   void enter(Mode mode);
-  [[nodiscard]] bool may_send(Instant now) const;
+  [[nodiscard]] bool may_send(records::QueueSequence behind, Instant now) const;
   [[nodiscard]] Duration hint_interval() const;
   void send(Publish publish);
   void release(Instant now);
@@ -101,6 +110,7 @@ class GroupWay {
   std::uint64_t sent_ = 0;
   std::uint64_t allowed_ = 0;  // Messages go straight while `sent_` is lower.
   std::uint64_t sent_before_hint_ = 0;
+  records::QueueSequence arrived_before_;
   LaneEnds ends_;
   std::optional<Round> round_;
   Instant next_round_;
@@ -108,6 +118,9 @@ class GroupWay {
   std::deque<Held> held_;
   std::size_t held_bytes_ = 0;
   Instant last_used_;
+  Instant counts_since_;
+  std::uint32_t counted_ = 0;
+  Instant flooded_until_;  // A single node lets only a flood wait for the members.
 };
 
 }  // namespace godwit::shard_server

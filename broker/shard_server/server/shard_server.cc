@@ -183,6 +183,9 @@ void ShardServer::request(Request request) {
       client.ask(std::move(request), router_.to_fronts());
     }
   } else {
+    if (const auto* will = std::get_if<records::WillFire>(&request.command)) {
+      groups_.make_way(records::GroupList(as_bytes(will->destinations.groups)), shards_.now());
+    }
     // A node that is alone has no other leader to resend to, so it keeps no copy of the request.
     proposer_.ask(shards_.at(shard), std::move(request), NodeId());
   }

@@ -171,6 +171,16 @@ TEST_F(Straight, bursts_wait_in_the_queue_of_a_narrow_member) {
   EXPECT_EQ(sent("queued"), 16);
 }
 
+TEST_F(Straight, another_message_in_the_queue_of_a_narrow_member_changes_no_order) {
+  cluster_.subscribe(works(join(1, narrow())), "own", mqtt::Qos::kAtLeastOnce);
+  warm_up();
+  run(2, 60);
+  publisher_->push(
+      make_publish("own", std::to_string(sent_++), mqtt::Qos::kAtLeastOnce, ++packet_ids_));
+  run(20, 10);
+  expect_each_once_in_order();
+}
+
 TEST_F(Straight, a_narrow_member_that_stalls_keeps_only_its_window) {
   TestClient& stuck = join(1, narrow());
   TestClient& other = works(join(2));

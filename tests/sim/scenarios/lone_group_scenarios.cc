@@ -102,6 +102,65 @@ TEST_P(LoneGroup, a_message_that_is_too_large_for_one_member_goes_to_another) {
   EXPECT_EQ(other.got.size(), 50U);
 }
 
+TEST_P(LoneGroup, a_member_that_stalls_keeps_its_own_messages) {
+  Worker& stuck = join(20);
+  Bytes raw;
+  stuck.client->send(make_subscribe(raw, "own", {.qos = mqtt::Qos::kAtLeastOnce}, 2));
+  stuck.client->expect<mqtt::Suback>();
+  stuck.works = false;
+  Worker& other = join(100);
+  for (const char* own : {"-1", "-2"}) {
+    run(10, 10);
+    publisher_.push(make_publish("own", own, mqtt::Qos::kAtLeastOnce, 60'000));
+  }
+  run(10, 10);
+  run(700, 0);
+  stuck.works = true;
+  run(5, 0);
+  EXPECT_EQ(other.got.size(), sent_ - 20U);
+  ASSERT_EQ(stuck.got.size(), 22U);
+  EXPECT_EQ(stuck.got[20], -1);
+}
+
+TEST_P(LoneGroup, a_will_stays_between_the_messages_of_two_connections) {
+  Worker& worker = join(20);
+  // After the longer burst, the node holds messages until the member has room.
+  for (const int burst : {2, 12}) {
+    for (ConnectSpec spec : {ConnectSpec(), persistent_v5()}) {
+      run(200, 1);
+      spec.will = {"t", "-2", mqtt::Qos::kAtLeastOnce};
+      TestClient& device = world_.connect("device", spec);
+      run(burst, 50);
+      device.send(make_publish("t", "-1", mqtt::Qos::kAtLeastOnce, 1));
+      device.drop();
+      spec.will.reset();
+      TestClient& again = world_.open();
+      again.push_connect("device", spec);
+      again.push(make_publish("t", "-3", mqtt::Qos::kAtLeastOnce, 1));
+      run(100, 0);
+      std::erase_if(worker.got, [](int one) { return one > 0; });
+      EXPECT_EQ(std::exchange(worker.got, {}), (std::vector{-1, -2, -3})) << burst;
+    }
+  }
+}
+
+TEST_P(LoneGroup, retained_messages_keep_their_places) {
+  Worker& worker = join(20);
+  for (int round = 0; round < 20; ++round) {
+    run(3, 10);
+    ++sent_;
+    mqtt::Publish retained = make_publish("t", "", mqtt::Qos::kAtLeastOnce, sent_);
+    const std::string payload = std::to_string(sent_);
+    retained.payload = as_bytes(payload);
+    retained.retain = true;
+    publisher_.push(retained);
+  }
+  run(50, 0);
+  EXPECT_EQ(worker.got.size(), sent_);
+  EXPECT_TRUE(std::ranges::is_sorted(worker.got));
+  EXPECT_GT(straight(), 500);
+}
+
 INSTANTIATE_TEST_SUITE_P(Threads, LoneGroup, testing::Values(1, 3));
 
 }  // namespace

@@ -157,6 +157,7 @@ TEST_P(SharedRights, are_of_no_use_to_a_member_whose_queue_is_full) {
       seen.push_back(text);
     }
     EXPECT_EQ(sorted(seen), numbers(0, 100));
+    world.advance(std::chrono::milliseconds(500));  // The last hint has left the member out.
     publish(world, "a/x", 100, 110);
     EXPECT_EQ(consume(slow).size(), 5U) << "it has room again";
   }

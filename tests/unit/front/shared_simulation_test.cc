@@ -38,6 +38,7 @@ struct Run {
   std::mt19937_64 random;
   FrontWorld world;
   std::vector<Message> messages;
+  std::uint64_t widening = 0;  // With wider windows, messages go straight to the members.
 
   [[nodiscard]] std::uint64_t chance(std::uint64_t below) { return random() % below; }
 };
@@ -48,7 +49,7 @@ class Member {
     // Some sessions end with their connection and hand over their messages.
     is_kept_ = run.chance(3) != 0;
     spec_ = testkit::persistent_v5(is_kept_ ? UINT32_MAX : 0);
-    spec_.receive_maximum = static_cast<std::uint16_t>(1 + run.chance(8));
+    spec_.receive_maximum = static_cast<std::uint16_t>(1 + run.chance(8) + run.widening);
   }
 
   void connect() {
@@ -208,6 +209,7 @@ testkit::WorldOptions options_by(std::uint64_t seed) {
 
 void run_groups(std::uint64_t seed) {
   Run run{.random = std::mt19937_64(seed), .world = FrontWorld(options_by(seed)), .messages = {}};
+  run.widening = seed % 2 == 0 ? 7 : 0;
   // One member never leaves, so that the group never ends while messages wait in it.
   TestClient& anchor = run.world.connect("anchor", testkit::persistent_v5(UINT32_MAX));
   testkit::subscribe(anchor, kFilter, {.qos = Qos::kExactlyOnce});

@@ -49,7 +49,7 @@ void GroupExchange::take(Publish publish, Instant now) {
   now_ = now;
   const records::GroupId group = publish.group;
   if (group == records::GroupId()) {
-    append(std::move(publish));
+    ways_.empty() || is_clustered() ? append(std::move(publish)) : take_other(std::move(publish));
     return;
   }
   const ServerIdentity& self = needs_.shards.identity();
@@ -61,12 +61,41 @@ void GroupExchange::take(Publish publish, Instant now) {
   const ServerLimits& limits = needs_.shards.limits();
   ways_.try_emplace(group, static_cast<Port&>(*this), publish, limits.straight_warm_up);
   update(group, [&](GroupWay& way) {
-    way.take(std::move(publish), now);
+    way.take(std::move(publish),
+             self.is_clustered ? records::QueueSequence() : end_of_queue(group, way), now);
     // The half leaves room in the lane that gets them all.
     if (way.held_bytes() > 0 &&
         static_cast<std::size_t>(held_bytes_.read()) > limits.waiting_bytes_max / 2) {
       way.fall_back(now);
     }
+  });
+}
+
+records::QueueSequence GroupExchange::end_of_queue(records::GroupId group,
+                                                   const GroupWay& way) const {
+  const shard::DurableSession* session = needs_.shards.at(way.shard())
+                                             .replica->shard()
+                                             .sessions()
+                                             .find(way.tenant(), records::client_id_of(group));
+  return session == nullptr ? records::QueueSequence() : session->row.next_sequence;
+}
+
+void GroupExchange::make_way(records::GroupList groups, Instant now) {
+  now_ = now;
+  groups.for_each(
+      [&](records::GroupId group) { update(group, [&](GroupWay& way) { way.make_way(now); }); });
+}
+
+void GroupExchange::take_other(Publish publish) {
+  const auto record = publish.record;
+  BigEndianReader reader(as_bytes(record));
+  const records::GroupList groups = records::take_record(reader).value().groups;
+  make_way(groups, now_);
+  append(std::move(publish));
+  groups.for_each([&](records::GroupId group) {
+    update(group, [&](GroupWay& way) {
+      way.follow(needs_.shards.known().at(way.shard()).client().lane().end());
+    });
   });
 }
 
@@ -131,6 +160,7 @@ std::uint64_t GroupExchange::ask(NodeId leader, records::GroupQuery query) {
   query.number = ++queries_;
   if (leader == needs_.shards.identity().node) {
     hints_.ask(leader, std::move(query));
+    has_new_query_ = true;
   } else {
     needs_.sessions.to(leader).group_queries.push_back(std::move(query));
   }
@@ -161,9 +191,12 @@ void GroupExchange::advance(Instant now) {
   for (const records::GroupId group : active_) {
     update(group, [&](GroupWay& way) { way.advance(now); });
   }
+  has_new_query_ = false;
   for (auto& [node, hint] : hints_.take(now)) {
     if (node == needs_.shards.identity().node) {
+      const records::GroupId group = hint.group;
       hear(std::move(hint));
+      update(group, [&](GroupWay& way) { way.advance(now); });  // No other turn may follow soon.
     } else if (needs_.sessions.is_open(node)) {
       needs_.sessions.to(node).group_hints.push_back(std::move(hint));
     }
@@ -178,6 +211,9 @@ void GroupExchange::advance(Instant now) {
 }
 
 Instant GroupExchange::next_deadline() const {
+  if (has_new_query_) {
+    return now_;
+  }
   return is_idle() && hints_.empty() ? kNever : now_ + kGroupLookInterval;
 }
 

@@ -30,6 +30,9 @@ class GroupExchange final : private GroupWay::Port {
   void take(Publish publish, Instant now);
   // Refuses the held publishes of clients that a front has lost (P-22).
   void give_up(const records::GivenUp& lost);
+  // On a single node, a will or a retained message for these groups keeps its place among the
+  // messages that go straight.
+  void make_way(records::GroupList groups, Instant now);
   void hear(records::MemberHere member);
   void hear(NodeId from, records::PeerBatch& peer_batch);
   // Call this in each turn, before entries are proposed.
@@ -43,8 +46,12 @@ class GroupExchange final : private GroupWay::Port {
                              std::string_view filter) override;
   [[nodiscard]] bool has_taken(ShardId shard, records::LaneSequence end) const override;
   [[nodiscard]] std::optional<NodeId> reached_leader(ShardId shard) const override;
+  [[nodiscard]] bool is_clustered() const override { return needs_.shards.identity().is_clustered; }
   std::uint64_t ask(NodeId leader, records::GroupQuery query) override;
 
+  void take_other(Publish publish);
+  [[nodiscard]] records::QueueSequence end_of_queue(records::GroupId group,
+                                                    const GroupWay& way) const;
   void append(Publish publish);
   void hear(records::GroupHint hint);
   // Calls `change` with the group's way, if it has one, and updates `active_` and `held_bytes_`.
@@ -58,6 +65,7 @@ class GroupExchange final : private GroupWay::Port {
   std::uint64_t queries_ = first_number(needs_.shards.identity().process);
   Instant now_;
   Instant next_sweep_;
+  bool has_new_query_ = false;  // It is for a leader on this node.
   Metric& straight_;
   Metric& queued_;
   Metric& held_bytes_;

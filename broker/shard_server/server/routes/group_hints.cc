@@ -93,9 +93,16 @@ std::optional<records::GroupHint> GroupHints::answer(Asked& asked, shard::Shard&
   }
   const bool is_at_home =
       !group->window.empty() && group->window.front().sequence < asked.queued_before;
+  if (is_at_home && !query.awaits_room && !has_idle_member(query.tenant, hint)) {
+    hint.members.clear();
+    return hint;
+  }
   if (query.awaits_lanes && !planted(Mutant::kStraightOvertakes) &&
       (is_at_home || !has_arrived(asked, shard.outboxes()))) {
     return std::nullopt;
+  }
+  if (is_alone && query.awaits_lanes) {
+    hint.arrived_before = asked.queued_before;
   }
   if (!is_alone) {
     name_members(*group->members, query.after, hint);
@@ -123,6 +130,14 @@ bool GroupHints::name_members_here(TenantId tenant, records::GroupHint& hint) co
     }
   }
   return true;
+}
+
+bool GroupHints::has_idle_member(TenantId tenant, const records::GroupHint& hint) const {
+  return std::ranges::any_of(hint.members, [&](const records::GroupHint::Member& one) {
+    const shard::DurableSession& session =
+        *shards_.at(one.shard).replica->shard().sessions().find(tenant, one.client_id);
+    return 2 * session.used <= session.row.receive_maximum;
+  });
 }
 
 bool GroupHints::has_arrived(Asked& asked, const shard::Outboxes& outboxes) const {

@@ -39,6 +39,8 @@ class GroupHints {
   // Adds the members with room on a single node, where no shard has a list of them. Returns false
   // if the group cannot be served straight.
   [[nodiscard]] bool name_members_here(TenantId tenant, records::GroupHint& hint) const;
+  // Says whether the home of a single node surely has credit for one of these members.
+  [[nodiscard]] bool has_idle_member(TenantId tenant, const records::GroupHint& hint) const;
   [[nodiscard]] bool has_arrived(Asked& asked, const shard::Outboxes& outboxes) const;
 
   LocalShards& shards_;
