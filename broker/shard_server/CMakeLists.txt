@@ -37,7 +37,7 @@ add_room(shard_server
           common/busy_shards.h common/command_size.h common/first_number.h common/leases.h common/mutant.h common/probe.h
           common/refused_publishers.h common/request.h common/settings.h common/witnesses.h
           leader/attached_processes.h leader/entry_times.h leader/leader_rules.h leader/leadership.h
-          leader/pending_request.h leader/proposals.h leader/queue_guard.h leader/registrar.h
+          leader/parked_order.h leader/pending_request.h leader/proposals.h leader/queue_guard.h leader/registrar.h
           leader/outline_feeds.h leader/replies.h leader/slices.h leader/terms.h
           common/late_receivers.h
           members/former_members.h

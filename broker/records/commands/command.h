@@ -161,6 +161,7 @@ struct PublishBatch {
   LaneSequence first;
   std::string messages;  // Message records.
   std::uint64_t cutoffs_sum = 0;
+  std::uint64_t rank = 0;  // That of the messages, if they are parked (peers/outage.h).
   friend bool operator==(const PublishBatch&, const PublishBatch&) = default;
 };
 
@@ -266,6 +267,7 @@ struct OutboxDone {
   Destination destination;
   LaneSequence sequence;
   bool parks = false;
+  std::uint64_t rank = 0;
   friend bool operator==(const OutboxDone&, const OutboxDone&) = default;
 };
 

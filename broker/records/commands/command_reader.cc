@@ -164,7 +164,8 @@ class CommandReader {
                     destinations(from.destinations())};
   }
   Command read(const pb::OutboxDone& from) {
-    OutboxDone done{.sequence = LaneSequence(from.sequence()), .parks = from.parks()};
+    OutboxDone done{
+        .sequence = LaneSequence(from.sequence()), .parks = from.parks(), .rank = from.rank()};
     if (from.has_shard()) {
       done.destination = fields_.narrow<ShardId>(from.shard());
     } else {
@@ -239,7 +240,7 @@ Subscribe::One read(FieldReader& fields, pb::Subscription& from) {
 
 PublishBatch read(FieldReader& fields, pb::PublishBatch& from) {
   return {fields.lane(from.lane()), LaneSequence(from.first_sequence()),
-          std::move(*from.mutable_messages()), from.cutoffs_sum()};
+          std::move(*from.mutable_messages()), from.cutoffs_sum(), from.rank()};
 }
 
 std::optional<Command> read(FieldReader& fields, pb::Command& from) {

@@ -185,6 +185,7 @@ class Writer {
     }
     to.set_sequence(done.sequence.value());
     to.set_parks(done.parks);
+    to.set_rank(done.rank);
   }
   void operator()(const OwnerLost& lost) {
     to_.mutable_owner_lost()->set_attachment(lost.attachment.value());
@@ -270,6 +271,7 @@ void write(pb::PublishBatch& to, PublishBatch& batch) {
   to.set_lane(text_of(batch.lane));
   to.set_first_sequence(batch.first.value());
   to.set_cutoffs_sum(batch.cutoffs_sum);
+  to.set_rank(batch.rank);
   to.set_messages(std::move(batch.messages));
 }
 

@@ -39,6 +39,7 @@ struct Parked {
   ShardId from;
   ShardId to;
   LaneSequence last;
+  std::uint64_t rank = 0;  // It is above that of all notes of other shards that the source knew.
 };
 
 // A table has at most one row for each pair of shards.
@@ -47,15 +48,23 @@ class ParkedTable {
   struct Row {
     LaneSequence last;
     std::uint64_t raised_at = 0;
+    std::uint64_t rank = 0;
   };
   using Sources = std::map<ShardId, Row>;
 
   void raise(const Parked& parked) {
     if (Row& row = rows_[parked.to][parked.from]; parked.last > row.last) {
-      row = {parked.last, ++raises_};
+      row = {parked.last, ++raises_, std::max(row.rank, parked.rank)};
     }
   }
   [[nodiscard]] std::uint64_t raises() const { return raises_; }
+  [[nodiscard]] std::uint64_t next_rank(ShardId from, ShardId to) {
+    std::uint64_t rank = 1;
+    for (const auto& [source, row] : rows_[to]) {
+      rank = std::max(rank, source == from ? row.rank : row.rank + 1);
+    }
+    return rank;
+  }
   // No shard waits for what an excluded one has parked.
   void waive(ShardId from, bool is_waived) {
     raises_ +=
@@ -74,7 +83,7 @@ class ParkedTable {
     for (auto to = rows_.begin(); known != raises_ && to != rows_.end(); ++to) {
       for (const auto& [from, row] : to->second) {
         if (row.raised_at > known) {
-          news.push_back({from, to->first, row.last});
+          news.push_back({from, to->first, row.last, row.rank});
         }
       }
     }

@@ -171,7 +171,8 @@ class PeerBatchReader {
 
   void read_outages(const pb::PeerBatch& from, PeerBatch& peer_batch) {
     for (const pb::Parked& one : from.parked()) {
-      peer_batch.parked.push_back({shard(one.from()), shard(one.to()), LaneSequence(one.last())});
+      peer_batch.parked.push_back(
+          {shard(one.from()), shard(one.to()), LaneSequence(one.last()), one.rank()});
     }
     peer_batch.outage_query = {from.outage_query(), shards(from.outage_silent()),
                                shards(from.outage_lacking())};

@@ -313,6 +313,7 @@ void write_outages(pb::PeerBatch& to, const PeerBatch& peer_batch) {
     one.set_from(parked.from.value());
     one.set_to(parked.to.value());
     one.set_last(parked.last.value());
+    one.set_rank(parked.rank);
   }
   to.set_outage_query(peer_batch.outage_query.number);
   for (const ShardId shard : peer_batch.outage_query.silent) {

@@ -202,6 +202,7 @@ struct OutboxRow {
   WillNumber will;                     // The will that the message comes from; 0 if there is none.
   std::optional<ShardId> origin = {};  // That exchange or will is in this other shard (P-24).
   bool is_parked = false;  // It has counted as arrived, and names no exchange or will (P-30).
+  std::uint64_t rank = 0;  // That of its parking.
   friend bool operator==(const OutboxRow&, const OutboxRow&) = default;
 };
 

@@ -430,6 +430,7 @@ Bytes encode(const OutboxRow& row) {
   to.set_time_ms(to_milliseconds(row.time));
   to.set_will(row.will.value());
   to.set_is_parked(row.is_parked);
+  to.set_rank(row.rank);
   if (row.origin) {
     to.set_origin_shard(row.origin->value());
   }
@@ -448,7 +449,8 @@ Result<OutboxRow, RecordError> decode_outbox(ByteView bytes) {
                    from_milliseconds(from->time_ms()),
                    WillNumber(from->will()),
                    from->has_origin_shard() ? std::optional(origin) : std::nullopt,
-                   from->is_parked()};
+                   from->is_parked(),
+                   from->rank()};
 }
 
 Bytes encode(const Qos2Row& row) {

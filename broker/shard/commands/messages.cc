@@ -229,7 +229,8 @@ void Shard::operator()(const records::OutboxDone& done) {
   if (done.parks) {
     rare_branch<"messages are parked for a lost shard">();
     const auto to = std::get<ShardId>(done.destination);
-    entry_.tell(records::Parked{setup_.shard, to, std::min(done.sequence, outboxes_.last(to))});
+    entry_.tell(
+        records::Parked{setup_.shard, to, std::min(done.sequence, outboxes_.last(to)), done.rank});
     std::ranges::for_each(outboxes_.park(done),
                           [&](const auto& row) { itineraries_.arrived(row); });
     std::ranges::for_each(wills_.left_to(to), [&](auto will) { will_arrived(will); });

@@ -65,8 +65,10 @@ std::vector<OutboxRow> Outboxes::park(const records::OutboxDone& done) {
       origins_.erase(origins_.find(origin_of(row)));
     }
     parked_bytes_ += row.message.size();
-    rows.push_back(std::exchange(
-        row, {.message = std::exchange(row.message, {}), .time = row.time, .is_parked = true}));
+    rows.push_back(std::exchange(row, {.message = std::exchange(row.message, {}),
+                                       .time = row.time,
+                                       .is_parked = true,
+                                       .rank = done.rank}));
     if (box.parked <= box.written) {
       writer_.put(Table::kShard, keys_.outbox(done.destination, box.parked), records::encode(row));
     }

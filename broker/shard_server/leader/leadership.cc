@@ -6,6 +6,7 @@
 #include "base/telemetry/rare_branch.h"
 #include "broker/records/commands/command_codec.h"
 #include "broker/shard_server/common/command_size.h"
+#include "broker/shard_server/leader/parked_order.h"
 #include "broker/shard_server/leader/slices.h"
 #include "cluster/membership/state.h"
 
@@ -29,7 +30,9 @@ Leadership::Leadership(const Needs& needs, raft::LogIndex last, Instant now)
   }
   for (const auto& [to, newest] : shard().outboxes().lasts()) {
     if (const auto parked = shard().outboxes().last_parked(to); parked != records::LaneSequence()) {
-      needs.parked.raise({shard().id(), std::get<ShardId>(to), parked});
+      const records::OutboxRow* row = shard().outboxes().find(to, parked);
+      needs.parked.raise(
+          {shard().id(), std::get<ShardId>(to), parked, row == nullptr ? 0 : row->rank});
     }
   }
   if (needs.rules.policy) {
@@ -211,24 +214,18 @@ bool Leadership::is_due(Instant now) const {
 
 void Leadership::await_parked() {
   proposals_.release_batches();
-  const records::ParkedTable::Sources* sources = needs_.parked.find(shard().id());
-  const auto has_arrived = [&](const auto& one) {
-    return needs_.parked.is_waived(one.first) ||
-           shard().lanes().last(records::lane_of(one.first)).value_or(records::LaneSequence()) >=
-               one.second.last;
-  };
-  if (sources == nullptr || std::ranges::all_of(*sources, has_arrived) ||
-      planted(Mutant::kOvertakesParked)) {
+  ParkedOrder order(needs_.parked, shard().id(), shard().lanes());
+  if (order.is_over() || planted(Mutant::kOvertakesParked)) {
     parked_taken_ = needs_.parked.raises();
     return;
   }
   rare_branch<"a shard waits for parked messages">();
   proposals_.hold_batches([&](const records::PublishBatch& batch) {
-    const auto its = records::is_shard_lane(batch.lane)
-                         ? sources->find(records::shard_of(batch.lane))
-                         : sources->end();
-    return its == sources->end() || batch.first > its->second.last;
+    order.see(batch);
+    return false;
   });
+  const bool is_settled = proposals_.entries_in_flight() == 0 && !proposals_.has_cut_batch();
+  proposals_.hold_batches([&](const auto& batch) { return order.holds(batch, is_settled); });
 }
 
 void Leadership::complete(records::Entry& entry, Instant now) {

@@ -36,6 +36,7 @@ class Proposals {
     add(std::move(command));
     waiting_.back().fills_entry = true;
   }
+  [[nodiscard]] bool has_cut_batch() const { return !waiting_.empty() && waiting_.front().is_cut; }
   // Sets this process's lane and these of the waiting lane batches aside, until `release_batches`.
   void hold_batches(const std::function<bool(const records::PublishBatch&)>& is_held);
   void release_batches();

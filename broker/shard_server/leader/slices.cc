@@ -9,7 +9,8 @@ namespace {
 
 records::PublishBatch part_of(const records::PublishBatch& batch, records::LaneSequence first,
                               std::size_t begin, std::size_t end) {
-  return {batch.lane, first, batch.messages.substr(begin, end - begin), batch.cutoffs_sum};
+  return {batch.lane, first, batch.messages.substr(begin, end - begin), batch.cutoffs_sum,
+          batch.rank};
 }
 
 void add_slices(const records::PublishBatch& message, const std::vector<shard::Receiver>& receivers,

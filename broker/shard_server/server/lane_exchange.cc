@@ -28,13 +28,13 @@ void LaneExchange::send(LocalShard& source, const Destination& to, LaneSequence 
   constexpr std::uint64_t kRunMessagesMax = 64;  // Each may be for many sessions.
   Run& run = runs_[shard];
   // P-30: a newer message must not pass in a batch that is let in for its parked ones.
-  if (std::exchange(run.is_parked, row.is_parked) == row.is_parked && run.next == sequence &&
+  if (run.batch.rank == row.rank && run.next == sequence &&
       sequence < records::after(run.batch.first, kRunMessagesMax) &&
       run.batch.messages.size() + row.message.size() <= shards_.limits().entry_bytes_max) {
     run.batch.messages += records::aged(row.message, age);
   } else {
     send_run(shard, std::exchange(run.batch, {records::lane_of(source.id), sequence,
-                                              records::aged(row.message, age)}));
+                                              records::aged(row.message, age), 0, row.rank}));
   }
   run.next = records::after(sequence);
 }

@@ -55,7 +55,6 @@ class LaneExchange {
   struct Run {
     records::PublishBatch batch;
     records::LaneSequence next;
-    bool is_parked = false;
   };
 
   void send_run(ShardId to, records::PublishBatch batch);

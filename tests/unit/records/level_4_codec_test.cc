@@ -126,7 +126,7 @@ TEST_F(Level4Codec, refuses_a_cutoff_or_reader_with_an_unknown_shard) {
 TEST_F(Level4Codec, gives_back_what_is_stored_for_a_lost_shard) {
   Entry entry;
   entry.commands.emplace_back(OutboxDone{ShardId(0), LaneSequence(2), true});
-  const OutboxRow parked{.message = plain_, .is_parked = true};
+  const OutboxRow parked{.message = plain_, .is_parked = true, .rank = 2};
   const DueWillRow awaited{.places = 1, .receipt_from = ShardId(0)};
   const SessionRow clean{.has_clean_routes = true};
   EXPECT_TRUE(decode_entry(encode(entry)).value() == entry);

@@ -227,7 +227,8 @@ void OutageExchange::park_messages(ShardId to) {
         outboxes.parked_bytes() < kParkedBytesMax && !planted(Mutant::kParksNothing) &&
         (outboxes.is_awaited(to, outboxes.last(to)) ||
          local.replica->shard().wills().await_receipts_of(to))) {
-      local.leadership->propose(records::OutboxDone{to, outboxes.last(to), /*parks=*/true});
+      local.leadership->propose(records::OutboxDone{
+          to, outboxes.last(to), /*parks=*/true, needs_.sessions.parked().next_rank(local.id, to)});
     }
   }
 }
