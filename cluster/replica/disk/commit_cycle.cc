@@ -66,8 +66,8 @@ void CommitCycle::create(std::span<const NewReplica> replicas, const storage::Ba
   for (const NewReplica& one : replicas) {
     Replica created;
     created.state.applied.configuration = one.members;
-    created.marker_changed = true;
-    created.state_changed = true;
+    changed_markers_.insert(one.group);
+    changed_states_.insert(one.group);
     replicas_.insert_or_assign(one.group, std::move(created));
     // A range that is removed slows later reads down, so an empty log is left alone.
     const storage::KeyRange log = log_range(one.group, raft::LogIndex(0));
@@ -105,9 +105,8 @@ CycleReport CommitCycle::run(std::span<const CommitWork> works) {
     // A mark names a position that was durable before this work, so also before any snapshot that
     // is written here. Marks therefore go first.
     for (const Mark& mark : work.marks) {
-      Replica& marked = replica(mark.group);
-      marked.marker.acknowledged = mark.durable;
-      marked.marker_changed = true;
+      replica(mark.group).marker.acknowledged = mark.durable;
+      changed_markers_.insert(mark.group);
     }
     for (const GroupWrite& write : work.writes) {
       new_hard_state = new_hard_state || write.persist.hard_state;
@@ -154,7 +153,7 @@ void CommitCycle::add_write(const GroupWrite& write, CycleReport& report) {
   if (write.persist.hard_state) {
     put_hard_state(batch_, write.group, *write.persist.hard_state);
     to.marker.hard_state = *write.persist.hard_state;
-    to.marker_changed = true;
+    changed_markers_.insert(write.group);
   }
   if (!write.persist.entries.empty()) {
     add_entries(to, write);
@@ -170,13 +169,13 @@ void CommitCycle::add_snapshot(Replica& replica, raft::GroupId group,
   replica.state = {.generation = generation_of(snapshot),
                    .applied = snapshot.meta,
                    .log_first = next(last.index)};
-  replica.state_changed = true;
+  changed_states_.insert(group);
   replica.log_end = last.index;
   if (replica.marker.acknowledged > last) {
     // The end of the old log was never committed. The marker is moved back before that log is
     // removed; otherwise a crash between the two writes would look like data loss.
     replica.marker.acknowledged = last;
-    replica.marker_changed = true;
+    changed_markers_.insert(group);
     write_markers(storage::Sync::kYes);
   }
 }
@@ -205,7 +204,7 @@ void CommitCycle::add_state(const StateWrite& write) {
   // this batch or an earlier one.
   CHECK(write.applied.last.index <= to.log_end);
   to.state.applied = write.applied;
-  to.state_changed = true;
+  changed_states_.insert(write.group);
 }
 
 void CommitCycle::add_compaction(const Compaction& compaction) {
@@ -216,25 +215,21 @@ void CommitCycle::add_compaction(const Compaction& compaction) {
   CHECK(compaction.last <= of.state.applied.last.index);
   remove_entries(batch_, compaction.group, of.state.log_first, compaction.last);
   of.state.log_first = next(compaction.last);
-  of.state_changed = true;
+  changed_states_.insert(compaction.group);
 }
 
 void CommitCycle::add_rows_of_replicas() {
-  for (auto& [group, one] : replicas_) {
-    if (std::exchange(one.state_changed, false)) {
-      put_state(batch_, group, one.state);
-    }
+  for (const raft::GroupId group : std::exchange(changed_states_, {})) {
+    put_state(batch_, group, replica(group).state);
   }
 }
 
 void CommitCycle::write_markers(storage::Sync sync) {
   std::vector<Bytes> bytes;  // `markers` points into these buffers.
   std::vector<storage::Marker> markers;
-  bytes.reserve(replicas_.size());
-  for (auto& [group, one] : replicas_) {
-    if (std::exchange(one.marker_changed, false)) {
-      markers.push_back({group.value(), bytes.emplace_back(encode_marker(one.marker))});
-    }
+  bytes.reserve(changed_markers_.size());
+  for (const raft::GroupId group : std::exchange(changed_markers_, {})) {
+    markers.push_back({group.value(), bytes.emplace_back(encode_marker(replica(group).marker))});
   }
   if (!markers.empty()) {
     markers_.write(markers, sync);

@@ -17,6 +17,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <vector>
 
@@ -130,8 +131,6 @@ class CommitCycle {
     StateRow state;
     EndMarker marker;
     raft::LogIndex log_end;
-    bool marker_changed = false;
-    bool state_changed = false;
   };
 
   Replica& replica(raft::GroupId group);
@@ -146,6 +145,8 @@ class CommitCycle {
   storage::Store& store_;
   storage::MarkerStore& markers_;
   std::map<raft::GroupId, Replica> replicas_;
+  std::set<raft::GroupId> changed_markers_;
+  std::set<raft::GroupId> changed_states_;
   bool writes_entries_ = true;
   storage::Batch batch_;  // Batch of the running cycle; its memory is reused.
 };
