@@ -9,6 +9,8 @@ namespace godwit::peer {
 namespace {
 
 constexpr std::uint64_t kFormat = 1;
+constexpr std::size_t kLengthBytes = 4;
+constexpr std::size_t kSmallFrameBytes = 128;  // A Raft message without entries fits into this.
 
 }  // namespace
 
@@ -18,12 +20,24 @@ std::string_view name_of(StreamKind stream) {
 }
 
 void Frames::add(const FrameHeader& header, ByteView body) {
-  CHECK(body.size() <= UINT32_MAX);
+  add_written(header, [&](Bytes& to) { append(to, body); });
+}
+
+std::size_t Frames::begin_frame(const FrameHeader& header) {
+  bytes_.reserve(kSmallFrameBytes);
   put_big_endian(bytes_, header.group.value(), 4);
   put_big_endian(bytes_, header.term.value(), 8);
   put_big_endian(bytes_, header.kind, 2);
-  put_big_endian(bytes_, body.size(), 4);
-  append(bytes_, body);
+  put_big_endian(bytes_, 0, kLengthBytes);
+  return bytes_.size();
+}
+
+void Frames::end_frame(std::size_t body) {
+  const std::size_t length = bytes_.size() - body;
+  CHECK(length <= UINT32_MAX);
+  for (std::size_t place = 0; place < kLengthBytes; ++place) {
+    bytes_[body - 1 - place] = static_cast<std::byte>(length >> (8 * place));
+  }
 }
 
 Bytes encode_batch_head(BatchNumber number) {
@@ -46,7 +60,7 @@ Result<Batch, Refusal> decode_batch(ByteView bytes) {
     frame.header.group = raft::GroupId(static_cast<std::uint32_t>(reader.number(4)));
     frame.header.term = raft::Term(reader.number(8));
     frame.header.kind = static_cast<std::uint16_t>(reader.number(2));
-    const std::uint64_t size = reader.number(4);
+    const std::uint64_t size = reader.number(kLengthBytes);
     frame.body = reader.run(size);
     if (!reader.ok()) {
       return fail(Refusal::kMalformedBatch);

@@ -51,11 +51,22 @@ struct Frame {
 class Frames {
  public:
   void add(const FrameHeader& header, ByteView body);
+  // Adds a frame without a copy: `write` appends the body to the bytes that it is given.
+  template <class Write>
+  void add_written(const FrameHeader& header, Write write) {
+    const std::size_t body = begin_frame(header);
+    write(bytes_);
+    end_frame(body);
+  }
   [[nodiscard]] bool empty() const { return bytes_.empty(); }
   [[nodiscard]] std::size_t size_bytes() const { return bytes_.size(); }
   [[nodiscard]] Bytes take() && { return std::move(bytes_); }
 
  private:
+  // Returns the offset of the body.
+  [[nodiscard]] std::size_t begin_frame(const FrameHeader& header);
+  void end_frame(std::size_t body);
+
   Bytes bytes_;
 };
 

@@ -7,11 +7,8 @@
 namespace godwit::peer {
 
 void add_message(const raft::Message& message, Frames& frames) {
-  constexpr std::size_t kUsualBytes = 1'024;
-  Bytes body;
-  body.reserve(kUsualBytes);
-  replica::encode(message, body);
-  frames.add({.group = message.group, .term = message.term, .kind = kRaftMessage}, body);
+  frames.add_written({.group = message.group, .term = message.term, .kind = kRaftMessage},
+                     [&](Bytes& to) { replica::encode(message, to); });
 }
 
 Result<replica::Frame, Refusal> read_messages(std::span<const Frame> frames) {
