@@ -44,6 +44,12 @@ class Arrivals {
                   fmt::format("{} got #{} {}", session_.name(), arrival.message->number, what));
   }
 
+  // A SUBSCRIBE that raises the QoS may end No Local before the old QoS, so the topic counts too.
+  [[nodiscard]] bool changes_way(const Message& message, Period period) const {
+    return session_.cover(message, period).changes_way() ||
+           session_.cover(message.topic, period).changes_way();
+  }
+
   void judge_right(const Arrival& arrival) {
     const Message& message = *arrival.message;
     const Period period{arrival.is_retained ? kBegin : message.sent(), arrival.at};
@@ -53,9 +59,7 @@ class Arrivals {
     const Bits from_its_qos = possible >> static_cast<unsigned>(arrival.qos);
     const bool is_granted = arrival.qos <= message.qos &&
                             (arrival.qos == message.qos ? from_its_qos : from_its_qos & 1U) != 0;
-    // A SUBSCRIBE that raises the QoS may end No Local before the old QoS.
-    const bool is_changing =
-        arrival.qos == 0 && possible != 0 && session_.cover(message.topic, period).changes_way();
+    const bool is_changing = arrival.qos == 0 && possible != 0 && changes_way(message, period);
     if (!is_granted && !outcome_.excuses(Excuse::kBothWays, is_changing) &&
         !outcome_.excuses(Excuse::kFirstMember,
                           arrival.topic == kSharedTopic && arrival.qos == 0 && possible != 0 &&
@@ -104,8 +108,7 @@ class Arrivals {
   void judge_ways(const Arrival& arrival) {
     const Message& message = *arrival.message;
     if (copies_.contains({&message, arrival.qos == 0}) &&
-        !outcome_.excuses(Excuse::kBothWays,
-                          session_.cover(message, {message.sent(), arrival.at}).changes_way())) {
+        !outcome_.excuses(Excuse::kBothWays, changes_way(message, {message.sent(), arrival.at}))) {
       find("repeated", arrival, "at QoS 0 and above");
     }
   }
