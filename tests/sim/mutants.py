@@ -37,7 +37,7 @@ THEMES = {
     "founding": {501, 502, 503, 508},
     "disks": {*range(504, 520)},
     "scaling": {*range(520, 531), *range(532, 540)},
-    "copies": {724},
+    "copies": {724, 743},
     "many": {540, 738},
     "moves": {*range(541, 560)},
     "three": {211, *range(332, 337), 340, 341, 344, 346, *range(359, 400), *range(412, 430), *range(600, 610),
@@ -46,7 +46,7 @@ THEMES = {
 OF_THE_MODEL = {*range(382, 385), *range(417, 421)}  # These bugs show without any fault.
 # These bugs need a script of a cluster, most of them with edge nodes, witnesses or workers.
 OF_CLUSTER_SCENARIOS = {369, 393, *range(610, 620), *range(650, 670), 710, 713, 714, 717, 719, 722, 723,
-                        *range(725, 731), *range(732, 736), 740, 741}
+                        *range(725, 731), *range(732, 736), *range(740, 743)}
 OF_STORMS = {395, 427}  # These bugs need a load that makes a node slow.
 OF_THE_STORE = {422, 423}  # These bugs show without any fault, in a single node with its store.
 # These bugs run only when they are named. They take tens of thousands of seeds or are never found,

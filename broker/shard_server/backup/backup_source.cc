@@ -18,9 +18,7 @@ namespace godwit::shard_server {
 namespace {
 
 std::string_view first_line_for(shard::Shard& shard) {
-  if (shard.needs_level_4()) {
-    return kThirdFormatFirstLine;
-  }
+  bool needs_level_4 = shard.needs_level_4();
   bool needs_level_3 = !shard.payloads().empty() || shard.lanes().has_slices_left() ||
                        shard.outboxes().has_ordered() || !shard.lanes().enrolled().empty() ||
                        shard.wills().letter_bytes() > 0 || shard.wills().has_grants() ||
@@ -29,7 +27,11 @@ std::string_view first_line_for(shard::Shard& shard) {
     needs_level_3 = needs_level_3 || session.row.is_counted ||
                     std::ranges::any_of(session.row.formers,
                                         [](const auto& one) { return !one.grant.empty(); });
+    needs_level_4 = needs_level_4 || session.row.straight.queued > 0;
   });
+  if (needs_level_4) {
+    return kThirdFormatFirstLine;
+  }
   return needs_level_3 ? kSecondFormatFirstLine : kBackupFirstLine;
 }
 

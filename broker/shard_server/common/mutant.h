@@ -124,6 +124,7 @@ enum class Mutant : std::uint32_t {
   kWillOvertakesExchange = 736,  // A will does not wait for its client's messages at QoS 2.
   kTokensRepeat = 737,           // The reply to a request of a former process ends another request.
   kForgetsKnownRemovals = 738,   // After a restart, a removed witness counts until all report.
+  kOvertakesOwnLane = 742,       // On a single node, a will or an outbox overtakes the lane.
   kParkedInAnyOrder = 743,       // A returning shard mixes up what different shards have parked.
 };
 

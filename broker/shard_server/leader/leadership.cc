@@ -20,7 +20,7 @@ Leadership::Leadership(const Needs& needs, raft::LogIndex last, Instant now)
       since_(now),
       knows_clients_(!needs.identity.is_clustered),
       granted_leases_(now),
-      proposals_(needs.limits, needs.lane),
+      proposals_(needs.limits, needs.lane, needs.identity.is_clustered),
       registrar_(needs.identity, needs.rules, needs.replica, processes_, proposals_, needs.cutoffs),
       replies_(needs.identity.node, needs.replica, processes_, granted_leases_) {
   processes_.add(needs.identity.node, needs.identity.process, {});

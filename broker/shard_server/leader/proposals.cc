@@ -46,9 +46,13 @@ void Proposals::add(records::Command command, PendingRequest request) {
   waiting_bytes_ += bytes_of(command);
   // A retained batch may hold a message that is also still in the lane. The shard drops the
   // retained copy only if the lane's copy enters the log first (P-10).
-  const records::LaneSequence lane_end = request.goal.fills && !planted(Mutant::kSliceOvertakesLane)
-                                             ? lane_.end()
-                                             : records::LaneSequence();
+  const bool is_retained = request.goal.fills && !planted(Mutant::kSliceOvertakesLane);
+  // P-22: a single node fires a will, and lets a message pass another shard, without waiting until
+  // the earlier messages of its client have left the lanes.
+  const bool may_be_later = !is_clustered_ && !planted(Mutant::kOvertakesOwnLane) &&
+                            (std::holds_alternative<records::PublishBatch>(command) ||
+                             std::holds_alternative<records::WillFire>(command));
+  const auto lane_end = is_retained || may_be_later ? lane_.end() : records::LaneSequence();
   waiting_.push_back({std::move(command), std::move(request), lane_end});
 }
 

@@ -22,7 +22,8 @@ namespace godwit::shard_server {
 
 class Proposals {
  public:
-  Proposals(const ServerLimits& limits, Lane& lane) : limits_(limits), lane_(lane) {}
+  Proposals(const ServerLimits& limits, Lane& lane, bool is_clustered)
+      : limits_(limits), lane_(lane), is_clustered_(is_clustered) {}
 
   // Returns true if too much waits already to accept a command of this size.
   [[nodiscard]] bool is_full_for(std::size_t bytes) const {
@@ -102,6 +103,7 @@ class Proposals {
 
   const ServerLimits& limits_;
   Lane& lane_;
+  const bool is_clustered_;
   std::deque<Waiting> waiting_;
   std::vector<Waiting> held_;
   std::size_t waiting_bytes_ = 0;

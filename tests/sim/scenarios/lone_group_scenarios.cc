@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "broker/shard_server/backup/backup_source.h"
 #include "broker/shard_server/driver_options.h"
 #include "tests/sim/scenarios/scenario.h"
 
@@ -15,6 +16,9 @@ class LoneGroup : public testing::TestWithParam<std::uint16_t> {
     bool works = true;
     std::vector<int> got = {};
   };
+
+  explicit LoneGroup(const shard_server::ServerLimits& limits = shard_server::with_delays({}))
+      : process_{disk_, 1, Instant(std::chrono::hours(1)), limits} {}
 
   Worker& join(std::uint16_t window, ConnectSpec spec = persistent_v5()) {
     spec.receive_maximum = window;
@@ -46,6 +50,11 @@ class LoneGroup : public testing::TestWithParam<std::uint16_t> {
       worker.client->push(make_ack(mqtt::PacketType::kPuback, one.packet_id));
     }
   }
+  static void subscribe_own(Worker& worker) {
+    Bytes raw;
+    worker.client->send(make_subscribe(raw, "own", {.qos = mqtt::Qos::kAtLeastOnce}, 2));
+    worker.client->expect<mqtt::Suback>();
+  }
   std::uint64_t entries() {
     std::uint64_t sum = 0;
     for (const shard_server::LocalShard& local : world_.shards().server().shards()) {
@@ -56,7 +65,7 @@ class LoneGroup : public testing::TestWithParam<std::uint16_t> {
   std::int64_t straight() { return world_.metric("godwit_shared_messages_total", "straight"); }
 
   shard_server::Disk disk_;
-  WorldProcess process_{disk_, 1, Instant(std::chrono::hours(1)), shard_server::with_delays({})};
+  WorldProcess process_;
   FrontWorld world_{{.thread_count = GetParam(), .seed = GetParam(), .process = &process_}};
   TestClient& publisher_ = world_.connect("publisher");
   std::deque<Worker> workers_;
@@ -104,9 +113,7 @@ TEST_P(LoneGroup, a_message_that_is_too_large_for_one_member_goes_to_another) {
 
 TEST_P(LoneGroup, a_member_that_stalls_keeps_its_own_messages) {
   Worker& stuck = join(20);
-  Bytes raw;
-  stuck.client->send(make_subscribe(raw, "own", {.qos = mqtt::Qos::kAtLeastOnce}, 2));
-  stuck.client->expect<mqtt::Suback>();
+  subscribe_own(stuck);
   stuck.works = false;
   Worker& other = join(100);
   for (const char* own : {"-1", "-2"}) {
@@ -161,7 +168,69 @@ TEST_P(LoneGroup, retained_messages_keep_their_places) {
   EXPECT_GT(straight(), 500);
 }
 
+TEST_P(LoneGroup, a_backup_with_queued_straight_messages_is_not_for_older_versions) {
+  const auto first_line = [&] {
+    shard_server::BackupSource source(disk_.store, {.shard_count = shard_server::kShards}, {});
+    while (!source.has_read_all() && source.read_shard()) {
+    }
+    const Bytes bytes = source.begin({});
+    return std::string(as_text(bytes).substr(0, shard_server::kThirdFormatFirstLine.size()));
+  };
+  Worker& worker = join(20);
+  run(200, 1);
+  EXPECT_NE(first_line(), shard_server::kThirdFormatFirstLine);
+  worker.works = false;
+  run(30, 1);
+  EXPECT_EQ(first_line(), shard_server::kThirdFormatFirstLine);
+}
+
 INSTANTIATE_TEST_SUITE_P(Threads, LoneGroup, testing::Values(1, 3));
+
+// Entries are so small here that a burst stays in the lane to the member's shard for many of them.
+class LongLane : public LoneGroup {
+ protected:
+  LongLane() : LoneGroup(shard_server::with_delays({.entry_bytes_max = 100})) {
+    subscribe_own(worker_);
+  }
+  // Pushes a burst that ends with the payload -1.
+  static void burst(TestClient& by, std::string_view topic) {
+    for (std::uint16_t id = 1; id <= 100; ++id) {
+      by.push(make_publish(topic, id < 100 ? "0" : "-1", mqtt::Qos::kAtLeastOnce, id));
+    }
+  }
+  std::vector<int> last_two() {
+    run(50, 0);
+    return {worker_.got.end() - 2, worker_.got.end()};
+  }
+
+  Worker& worker_ = join(1'000);
+};
+
+TEST_P(LongLane, a_retained_message_follows_the_straight_ones_of_its_client) {
+  run(200, 1);
+  burst(publisher_, "t");
+  mqtt::Publish last = make_publish("t", "-2", mqtt::Qos::kAtLeastOnce, 101);
+  last.retain = true;
+  publisher_.push(last);
+  EXPECT_EQ(last_two(), (std::vector{-1, -2}));
+}
+
+TEST_P(LongLane, a_will_follows_the_messages_of_its_client) {
+  for (const char* topic : {"t", "own"}) {
+    // The sessions of these clients lie in all shards.
+    for (int number = 0; number < 8; ++number) {
+      run(100, 1);
+      ConnectSpec spec = number % 2 == 0 ? persistent_v5() : ConnectSpec();
+      spec.will = {topic, "-2", mqtt::Qos::kAtLeastOnce};
+      TestClient& device = world_.connect("device-" + std::to_string(number), spec);
+      burst(device, topic);
+      device.push(mqtt::Disconnect{.reason_code = mqtt::ReasonCode::kDisconnectWithWill});
+      EXPECT_EQ(last_two(), (std::vector{-1, -2})) << topic << " " << number;
+    }
+  }
+}
+
+INSTANTIATE_TEST_SUITE_P(Threads, LongLane, testing::Values(1, 3));
 
 }  // namespace
 }  // namespace godwit::testkit

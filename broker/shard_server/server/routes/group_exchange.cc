@@ -49,7 +49,7 @@ void GroupExchange::take(Publish publish, Instant now) {
   now_ = now;
   const records::GroupId group = publish.group;
   if (group == records::GroupId()) {
-    ways_.empty() || is_clustered() ? append(std::move(publish)) : take_other(std::move(publish));
+    take_other(std::move(publish));
     return;
   }
   const ServerIdentity& self = needs_.shards.identity();
@@ -87,7 +87,11 @@ void GroupExchange::make_way(records::GroupList groups, Instant now) {
 }
 
 void GroupExchange::take_other(Publish publish) {
-  const auto record = publish.record;
+  if (ways_.empty() || is_clustered()) {
+    append(std::move(publish));
+    return;
+  }
+  const auto record = publish.record;  // `groups` points into it.
   BigEndianReader reader(as_bytes(record));
   const records::GroupList groups = records::take_record(reader).value().groups;
   make_way(groups, now_);
