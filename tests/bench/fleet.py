@@ -35,7 +35,7 @@ from kit import released
 from kit.raw_client import Closed
 from run import raise_descriptor_limit
 
-PAGE = programs.TOP / "docs" / "performance.md"
+DOCS = programs.TOP / "docs"
 OPEN_FILES = 4096
 # The test kit raises AssertionError for what it did not expect of a broker.
 FAILURES = (measure.LoadFailed, BrokerFailed, Closed, AssertionError, OSError, subprocess.SubprocessError)
@@ -47,6 +47,7 @@ class Suite:
 
     name: str
     release: str
+    page: pathlib.Path
     loads: Mapping[str, Load]
     loads_of_page: Sequence[str]
     columns: Mapping[str, str]
@@ -67,7 +68,7 @@ class Suite:
 
 
 FLEET = Suite(
-    name="fleet", release=released.SECOND_RELEASE, loads=LOADS,
+    name="fleet", release=released.SECOND_RELEASE, page=DOCS / "performance.md", loads=LOADS,
     loads_of_page=("fleet", "fleet-alone", "paced", "firmware", "pairs"), columns=figures.COLUMNS,
     seconds=3, warmup_seconds=WARMUP_SECONDS, started_ahead=3,
     peers=[others.Comparison("pairs", kind, others.pairs) for kind in (others.RabbitMq, others.Nats)])
@@ -140,7 +141,7 @@ def parse(words: Sequence[str], suite: Suite) -> argparse.Namespace:
     parser.add_argument("--set", action="append", default=[], dest="settings", metavar="KEY=VALUE",
                         help="an option of this version, which the released program does not get; may be repeated")
     parser.add_argument("--peers", action="store_true", help="measure other brokers too, with the loads that they can take")
-    parser.add_argument("--write", action="store_true", help="measure the loads of docs/performance.md, and write its table")
+    parser.add_argument("--write", action="store_true", help=f"measure the loads of docs/{suite.page.name}, and write its table")
     arguments = parser.parse_args(words)
     if unknown := [name for name in arguments.loads or () if name not in suite.loads]:
         parser.error(f"there is no load {unknown[0]!r}, only {', '.join(suite.loads)}")
@@ -183,8 +184,8 @@ def main(suite: Suite) -> int:
         try:
             if raise_descriptor_limit() < OPEN_FILES:
                 raise programs.Missing(f"it needs {OPEN_FILES} open files")
-            if arguments.write and suite.mark not in PAGE.read_text():
-                raise programs.Missing(f"{PAGE} has no line {suite.mark}")
+            if arguments.write and suite.mark not in suite.page.read_text():
+                raise programs.Missing(f"{suite.page} has no line {suite.mark}")
             for one in comparisons:
                 one.kind.prepare()
             programs.find_own("godwit_load", None)
@@ -202,7 +203,7 @@ def main(suite: Suite) -> int:
         lines.append(f"*{THIS}* has {', '.join(arguments.settings)}.")
     print("", *lines, *session.failures, sep="\n")
     if arguments.write and not session.failures:
-        PAGE.write_text(replaced(PAGE.read_text(), suite.mark, lines))
+        suite.page.write_text(replaced(suite.page.read_text(), suite.mark, lines))
     return 1 if session.failures else 0
 
 

@@ -67,7 +67,7 @@ class RunTest(unittest.TestCase):
                 fleet.parse(words.split(), fleet.FLEET)
 
     def test_the_page_describes_its_loads(self) -> None:
-        text, mark, _ = fleet.PAGE.read_text().partition(fleet.FLEET.mark)
+        text, mark, _ = fleet.FLEET.page.read_text().partition(fleet.FLEET.mark)
         self.assertTrue(mark)
         self.assertEqual([name for name in fleet.parse(["--write"], fleet.FLEET).loads if f"`{name}`" not in text], [])
 

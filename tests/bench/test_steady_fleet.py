@@ -97,5 +97,29 @@ class RunTest(unittest.TestCase):
         self.assertEqual([name for name in STEADY.loads if f"`{name}`" not in text], [])
 
 
+def rows_of(page: pathlib.Path) -> list[list[str]]:
+    return [[cell.strip(" `").replace(",", "") for cell in line.split("|")[1:-1]]
+            for line in page.read_text().splitlines() if line.startswith("| ")]
+
+
+class SizingTest(unittest.TestCase):
+    def test_the_formulas_predict_the_measured_cores(self) -> None:
+        sizing = {row[0]: row[1:] for row in rows_of(fleet.DOCS / "operations" / "sizing.md")}
+        head, *table = [row for row in rows_of(STEADY.page) if len(row) > 2]
+        measured = {row[0]: float(row[head.index("Cores of a node")]) for row in table if row[1] == THIS}
+        loads = [name for name in STEADY.loads if name in sizing]
+        self.assertGreaterEqual(len(loads), 3)
+        for name in loads:
+            with self.subTest(name):
+                nodes, rate, beat, rounds, cores = map(float, sizing[name])
+                column = [1, 3].index(int(nodes))
+                is_command = name.startswith("commands")
+                delivery = sizing["delivery of a command µs" if is_command else "delivery of telemetry µs"][column]
+                microseconds = rounds * float(sizing["round µs"][column]) + rate * float(delivery)
+                self.assertEqual(rounds, rate if rate < 150 * nodes else 1000 / beat * (nodes if is_command else 1))
+                self.assertAlmostEqual(cores, 0.02 + microseconds / 1e6 / nodes, places=2)
+                self.assertAlmostEqual(cores, measured[name], delta=0.3 * measured[name])
+
+
 if __name__ == "__main__":
     unittest.main()

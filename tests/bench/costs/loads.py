@@ -65,7 +65,7 @@ LOADS = {
 
 LONG_BEAT = ("beat_milliseconds=20",)
 STEADY_LOADS = {
-    "telemetry-200": Load(steady.Traffic(steady.TELEMETRY, 200)),
+    "telemetry-200": Load(steady.Traffic(steady.TELEMETRY, 200), rounds=3),
     "telemetry-1000": Load(steady.Traffic(steady.TELEMETRY, 1000)),
     "telemetry-5000": Load(steady.Traffic(steady.TELEMETRY, 5000)),
     "telemetry-beat": Load(steady.Traffic(steady.TELEMETRY, 1000), new_settings=LONG_BEAT),
