@@ -7,7 +7,7 @@ add_room(shard_server
           client/group_way.cc client/lane.cc client/shard_client.cc
           common/command_size.cc common/leases.cc common/probe.cc common/witnesses.cc
           leader/leadership.cc leader/proposals.cc leader/queue_guard.cc leader/registrar.cc
-          leader/replies.cc leader/slices.cc common/late_receivers.cc
+          leader/replies.cc leader/batches/slices.cc common/late_receivers.cc
           members/former_members.cc
           members/member_probe.cc members/meta_replica.cc members/rebalancer.cc
           members/accepted_loss.cc
@@ -37,8 +37,8 @@ add_room(shard_server
           common/busy_shards.h common/command_size.h common/first_number.h common/leases.h common/mutant.h common/probe.h
           common/refused_publishers.h common/request.h common/settings.h common/witnesses.h
           leader/attached_processes.h leader/entry_times.h leader/leader_rules.h leader/leadership.h
-          leader/parked_order.h leader/pending_request.h leader/proposals.h leader/queue_guard.h leader/registrar.h
-          leader/outline_feeds.h leader/replies.h leader/slices.h leader/terms.h
+          leader/batches/parked_order.h leader/pending_request.h leader/proposals.h leader/queue_guard.h leader/registrar.h
+          leader/outline_feeds.h leader/replies.h leader/batches/slices.h leader/terms.h
           common/late_receivers.h
           members/former_members.h
           members/member_probe.h members/meta_replica.h members/rebalancer.h

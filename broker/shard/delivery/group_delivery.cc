@@ -93,7 +93,7 @@ std::optional<QueueRow> SessionDelivery::take_oldest(DurableSession& group) {
 
 std::optional<Bodies::View> SessionDelivery::take_out(DurableSession& session,
                                                       mqtt::PacketId packet_id) {
-  const Place entry = find(session, packet_id);
+  const Place entry = session.in_flight(packet_id);
   if (entry == session.window.end() || entry->row.state == WindowState::kAwaitPubcomp) {
     return std::nullopt;
   }

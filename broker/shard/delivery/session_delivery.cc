@@ -315,7 +315,8 @@ mqtt::PacketId SessionDelivery::next_packet_id(DurableSession& session) {
   do {
     ++id;
     ++session.issued;
-  } while (id == 0 || (!all_newer && find(session, mqtt::PacketId(id)) != session.window.end()));
+  } while (id == 0 ||
+           (!all_newer && session.in_flight(mqtt::PacketId(id)) != session.window.end()));
   session.row.last_packet_id = mqtt::PacketId(id);
   return session.row.last_packet_id;
 }
@@ -360,12 +361,6 @@ void SessionDelivery::tell_again(const DurableSession& session, Effects& effects
 
 // --- acknowledgements ----------------------------------------------------------------------------
 
-SessionDelivery::Place SessionDelivery::find(DurableSession& session, mqtt::PacketId packet_id) {
-  // Clients acknowledge in order, so the first entry nearly always matches.
-  return std::find_if(session.window.begin(), session.window.end(),
-                      [&](const InFlight& entry) { return entry.row.packet_id == packet_id; });
-}
-
 void SessionDelivery::let_go(DurableSession& session, InFlight& entry) {
   if (auto share = share_of(entry.row.message, bodies_)) {
     ++finished_[{session.number, *std::move(share)}];
@@ -394,7 +389,7 @@ void SessionDelivery::remove(DurableSession& session, Place entry) {
 }
 
 void SessionDelivery::acknowledge(DurableSession& session, Ack ack) {
-  const Place entry = find(session, ack.packet_id);
+  const Place entry = session.in_flight(ack.packet_id);
   sessions_.touch(session);
   if (ack.kind == AckKind::kPubrec) {
     receive_pubrec(session, entry, ack.packet_id);
@@ -444,7 +439,7 @@ void SessionDelivery::count_ending(DurableSession& session, const InFlight& entr
 }
 
 void SessionDelivery::acknowledge_late(DurableSession& session, Ack ack) {
-  const Place entry = find(session, ack.packet_id);
+  const Place entry = session.in_flight(ack.packet_id);
   if ((ack.kind == AckKind::kPuback || ack.kind == AckKind::kPubackRefused) &&
       entry != session.window.end() && entry->row.state == WindowState::kAwaitPuback) {
     acknowledge(session, ack);

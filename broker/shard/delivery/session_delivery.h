@@ -114,7 +114,6 @@ class SessionDelivery {
   // Marks the messages that the group has set aside to be offered once more. `group.aside` is set.
   void ask_again(DurableSession& group);
   void take_from_aside(DurableSession& group);
-  [[nodiscard]] static Place find(DurableSession& session, mqtt::PacketId packet_id);
   // Releases the body of a message in the window.
   void let_go(DurableSession& session, InFlight& entry);
   // Frees the message's place in the send quota, and releases its body.

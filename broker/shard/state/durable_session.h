@@ -87,6 +87,11 @@ struct DurableSession {
     return connected() && (row.formers.empty() || planted(Mutant::kOpensBeforeFenced)) &&
            !awaits_wills;
   }
+  // Returns the end of the window if no message has this id. Clients acknowledge in order, so the
+  // first one nearly always has it.
+  [[nodiscard]] Fifo<InFlight>::iterator in_flight(mqtt::PacketId id) {
+    return std::ranges::find(window, id, [](const InFlight& one) { return one.row.packet_id; });
+  }
   // Says whether shared groups may give messages to the session.
   [[nodiscard]] bool takes_shares() const { return deliverable() && !row.is_crowded; }
   // Says whether a member holds so much that it should get nothing more straight. The rest of its

@@ -6,8 +6,8 @@
 #include "base/telemetry/rare_branch.h"
 #include "broker/records/commands/command_codec.h"
 #include "broker/shard_server/common/command_size.h"
-#include "broker/shard_server/leader/parked_order.h"
-#include "broker/shard_server/leader/slices.h"
+#include "broker/shard_server/leader/batches/parked_order.h"
+#include "broker/shard_server/leader/batches/slices.h"
 #include "cluster/membership/state.h"
 
 namespace godwit::shard_server {

@@ -6,7 +6,7 @@
 #include "broker/records/commands/command_codec.h"
 #include "broker/shard_server/common/command_size.h"
 #include "broker/shard_server/common/mutant.h"
-#include "broker/shard_server/leader/slices.h"
+#include "broker/shard_server/leader/batches/slices.h"
 
 namespace godwit::shard_server {
 

@@ -106,7 +106,11 @@ INSTANTIATE_TEST_SUITE_P(
         SteadyLoad{.name = "narrow", .rate = 200, .window = 20, .most = {3.1, 6.6, 3.1}},
         SteadyLoad{.name = "telemetry", .rate = 1'000, .most = {0.32, 0.98, 0.32}},
         SteadyLoad{.name = "long_beat", .rate = 1'000, .beat = 20, .most = {0.16, 0.56, 0.16}},
-        SteadyLoad{.name = "commands", .rate = 1'000, .beat = 20, .is_shared = false, .most = {0.47, 1.34, 0.32}},
+        SteadyLoad{.name = "commands",
+                   .rate = 1'000,
+                   .beat = 20,
+                   .is_shared = false,
+                   .most = {0.47, 1.34, 0.32}},
         // Each device sends too often to be held.
         SteadyLoad{.name = "hasty", .rate = 6'000, .is_shared = false, .most = {1.57, 1.84, 0.53}}),
     testing::PrintToStringParamName());

@@ -1,4 +1,4 @@
-#include "broker/shard_server/leader/slices.h"
+#include "broker/shard_server/leader/batches/slices.h"
 
 #include <algorithm>
 
