@@ -58,13 +58,23 @@ bool has_slow_retained(const History& history, const Connection& connection) {
   return history.plan.line.has("tight") && std::ranges::any_of(history.messages, is_slow);
 }
 
+// With tight limits, a publish may wait for seconds without any fault.
+bool has_backlog_throughout(const History& history, Period period) {
+  return history.plan.line.has("tight") &&
+         std::ranges::any_of(history.messages, [&](const Message& one) {
+           return one.qos > 0 && !one.is_will && !one.attempts.empty() && one.taken != kNever &&
+                  one.attempts.back().sent < period.from && one.taken > period.until;
+         });
+}
+
 // An earlier CONNECT of the client may reach its shard after this one.
 bool may_be_overtaken(const History& history, const Connection& connection) {
   return std::ranges::any_of(history.connections, [&](const Connection& one) {
     return one.client == connection.client && one.opened < connection.opened &&
            one.accepted == kNever &&
            (one.opened + kTransit > connection.opened ||
-            history.feels(Trouble::kFault, {one.opened, one.opened + kTransit}));
+            history.feels(Trouble::kFault, {one.opened, one.opened + kTransit}) ||
+            has_backlog_throughout(history, {one.opened, connection.opened}));
   });
 }
 

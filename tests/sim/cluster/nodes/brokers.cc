@@ -155,8 +155,9 @@ void Brokers::note_troubles(Machine& machine) {
   }
   Bits shards = 0;
   for (std::uint16_t shard = 0; shard < plan_.shards && machine.runs(); ++shard) {
-    const Machine* leader = leader_of(shard_server::group_of(ShardId(shard)));
+    Machine* leader = leader_of(shard_server::group_of(ShardId(shard)));
     const bool is_led = leader != nullptr && leader->hangs + machine.hangs + noise == 0 &&
+                        !is_kept_from_beginning(*leader, ShardId(shard)) &&
                         (leader == &machine || network_.is_clear(leader->place, machine.place));
     shards |= is_led ? 0 : bit(shard);
   }
@@ -168,6 +169,16 @@ void Brokers::note_troubles(Machine& machine) {
     last = &history_.troubles.emplace_back(
         Trouble{Trouble::kNoLeader, {history_.now - kLookInterval}, bit(machine.place), shards});
   }
+}
+
+// A follower that votes for a leader may need a snapshot before it can take the first entry.
+bool Brokers::is_kept_from_beginning(Machine& leader, ShardId shard) const {
+  const auto is_out_of_reach = [&](const Machine& other) {
+    return &other != &leader && !network_.is_clear(leader.place, other.place);
+  };
+  const raft::Raft& core = leader.shards().core(shard);
+  return core.log().term_at(core.commit()).value_or(core.term()) != core.term() &&
+         std::ranges::any_of(all_, is_out_of_reach);
 }
 
 Machine* Brokers::leader_of(raft::GroupId group) {

@@ -53,6 +53,7 @@ class Brokers {
   int noise = 0;  // So many faults of all links last now.
 
  private:
+  [[nodiscard]] bool is_kept_from_beginning(Machine& leader, ShardId shard) const;
   void start(Machine& machine);
   void work(Machine& machine);
   [[nodiscard]] bool commit(Machine& machine);
