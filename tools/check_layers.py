@@ -157,6 +157,7 @@ SUB_ROOMS = {
     "broker/shard": "store state delivery commands maintenance",
     "broker/shard/state": "retained",
     "broker/shard_server": "common client replica leader peers payloads members backup server",
+    "broker/shard_server/leader": "batches",
     "broker/shard_server/server": "storage leading leases routes apply",
     "cluster/peer": "support wire flow ports security",
     "cluster/membership": "contacts voters spread",
