@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "broker/records/group_list.h"
+#include "broker/records/ids.h"
 
 namespace godwit::records {
 

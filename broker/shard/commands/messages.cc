@@ -29,6 +29,13 @@ std::uint32_t copies_of(const MessageRecord& message, Sessions& sessions) {
   return std::max(static_cast<std::uint32_t>(subscribers), 1U);
 }
 
+void note_extended(Lanes& lanes, const records::LaneId& lane, LaneSequence sequence,
+                   const MessageRecord& message) {
+  if (records::is_extended(message)) {
+    lanes.note_extended(lane, sequence);
+  }
+}
+
 }  // namespace
 
 // --- publishes -----------------------------------------------------------------------------------
@@ -57,9 +64,7 @@ void Shard::operator()(const records::PublishBatch& batch) {
     // A message that was accepted before is only acknowledged, not published again (P-2).
     if (sequence >= expected || planted(Mutant::kPublishesRepeats)) {
       const ByteView record = rest.first(rest.size() - messages.left());
-      if (records::is_extended(*message)) {
-        lanes_.note_extended(batch.lane, sequence);
-      }
+      note_extended(lanes_, batch.lane, sequence, *message);
       if (is_of_a_process && setup_.is_clustered && message->is_for_groups_only) {
         groups_.expect(*message);
       }

@@ -86,8 +86,8 @@ void Groups::give_to_member(ByteView record, const MessageRecord& message, bool 
     return;
   }
   if (is_straight) {
-    const bool has_older = session != nullptr && session->row.straight.queued > 0 &&
-                           message.qos != mqtt::Qos::kAtMostOnce;
+    const bool is_alive = message.qos != mqtt::Qos::kAtMostOnce;
+    const bool has_older = is_alive && session != nullptr && session->row.straight.queued > 0;
     if (has_older) {
       needs_.delivery.straight().give_up(*session);
     }
@@ -96,7 +96,7 @@ void Groups::give_to_member(ByteView record, const MessageRecord& message, bool 
       std::ranges::for_each(needs_.delivery.take_unwanted(),
                             [&](auto& one) { let_go(one, false); });
     }
-    needs_.entry.effects->returned += message.qos == mqtt::Qos::kAtMostOnce ? 0 : 1;
+    needs_.entry.effects->returned += static_cast<unsigned>(is_alive);
   } else {
     free_member(message);
   }

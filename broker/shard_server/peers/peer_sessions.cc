@@ -208,24 +208,31 @@ PeerSessions::Heard PeerSessions::hear(NodeId from, const PeerBatch& peer_batch,
           .age = partner.delay.hear(peer_batch.written, now)};
 }
 
+bool PeerSessions::is_due(Partner& partner, bool owes_word, Instant now) const {
+  partner.waits_until =
+      std::min(partner.waits_until, patience_of(partner.draft, now + link_delay_));
+  if (now < partner.waits_until && partner.is_heard && !owes_word && partner.unsent.empty() &&
+      link_delay_ > Duration()) {
+    return false;
+  }
+  partner.waits_until = kNever;
+  if (!partner.is_heard) {
+    partner.draft = {};  // The content is written again when the peer session opens.
+    partner.brought_bytes = 0;
+    if (now < partner.next_try && !owes_word) {
+      return false;
+    }
+    partner.next_try = now + kRetryInterval;
+  }
+  return true;
+}
+
 void PeerSessions::take(Instant now, std::vector<BatchTo>& peer_batches) {
   const auto shown = std::chrono::floor<std::chrono::milliseconds>(now.time_since_epoch());
   for (auto& [node, partner] : partners_) {
     const bool owes_word = partner.owes_answer || partner.untold_bytes >= kUntoldBytesMax;
-    partner.waits_until =
-        std::min(partner.waits_until, patience_of(partner.draft, now + link_delay_));
-    if (now < partner.waits_until && partner.is_heard && !owes_word && partner.unsent.empty() &&
-        link_delay_ > Duration()) {
+    if (!is_due(partner, owes_word, now)) {
       continue;
-    }
-    partner.waits_until = kNever;
-    if (!partner.is_heard) {
-      partner.draft = {};  // The content is written again when the peer session opens.
-      partner.brought_bytes = 0;
-      if (now < partner.next_try && !owes_word) {
-        continue;
-      }
-      partner.next_try = now + kRetryInterval;
     }
     if (partner.is_heard && (partner.timed == 0 || partner.timed > partner.written)) {
       partner.timed = partner.written + 1;

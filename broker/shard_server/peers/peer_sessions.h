@@ -138,6 +138,8 @@ class PeerSessions {
 
   // Returns null if too many bytes are in flight to that node or the peer session is not open.
   [[nodiscard]] Partner* with_room(NodeId node);
+  // Returns whether the partner may get a batch now, and sets its timers for the next one.
+  [[nodiscard]] bool is_due(Partner& partner, bool owes_word, Instant now) const;
   [[nodiscard]] records::PeerBatch write(Partner& partner, records::PeerBatch peer_batch) const;
 
   const records::LaneId self_;

@@ -181,6 +181,24 @@ void BatchExchange::read_as_owner(NodeId from, PeerBatch& peer_batch) {
 }
 
 // Reads what owners and other shards send to the shards that are led here.
+void BatchExchange::propose(NodeId from, records::LaneBatch& batch) {
+  const bool is_of_a_shard = records::is_shard_lane(batch.batch.lane);
+  Leadership* leadership =
+      is_of_a_shard ? needs_.shards.leadership(batch.to) : listening_to(from, batch.to);
+  if (leadership == nullptr) {
+    return;
+  }
+  if (!is_of_a_shard && leadership->feeds().has(from)) {
+    leadership->propose_uncounted(std::move(batch.batch));
+  } else {
+    leadership->propose(std::move(batch.batch));
+  }
+  if (batch.is_on_beat) {
+    leadership->proposals().note_beat();
+    needs_.proposer.gathering().hear(from, needs_.shards.now());
+  }
+}
+
 void BatchExchange::read_as_leader(NodeId from, PeerBatch& peer_batch) {
   for (const records::RoutesKnown& known : peer_batch.routes_known) {
     if (Leadership* leadership = needs_.shards.leadership(known.shard)) {
@@ -202,19 +220,7 @@ void BatchExchange::read_as_leader(NodeId from, PeerBatch& peer_batch) {
     }
   }
   for (records::LaneBatch& batch : peer_batch.batches) {
-    if (Leadership* leadership = records::is_shard_lane(batch.batch.lane)
-                                     ? needs_.shards.leadership(batch.to)
-                                     : listening_to(from, batch.to)) {
-      if (!records::is_shard_lane(batch.batch.lane) && leadership->feeds().has(from)) {
-        leadership->propose_uncounted(std::move(batch.batch));
-      } else {
-        leadership->propose(std::move(batch.batch));
-      }
-      if (batch.is_on_beat) {
-        leadership->proposals().note_beat();
-        needs_.proposer.gathering().hear(from, needs_.shards.now());
-      }
-    }
+    propose(from, batch);
   }
   for (Request& request : peer_batch.requests) {
     if (listening_to(from, request.shard) != nullptr) {

@@ -47,6 +47,7 @@ class BatchExchange {
   void read_as_node(NodeId from, records::PeerBatch& peer_batch);
   void read_as_owner(NodeId from, records::PeerBatch& peer_batch);
   void read_as_leader(NodeId from, records::PeerBatch& peer_batch);
+  void propose(NodeId from, records::LaneBatch& batch);
   // Returns the shard's leadership if it takes requests of that node, or else null.
   [[nodiscard]] Leadership* listening_to(NodeId node, ShardId shard);
 

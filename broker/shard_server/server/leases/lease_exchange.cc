@@ -117,19 +117,25 @@ void LeaseExchange::grant(NodeId node, LeaseRequest& request, Instant now) {
     }
     reply = is_attached ? Reply::kFinal : Reply::kUnattached;
     request.open -= is_attached ? 1 : 0;
-    const bool routes = is_attached && follows_closely(local.id, node) &&
-                        !leadership.replies().waits_for(node, now, kRoutePatience);
-    // A plain renewal waits for this node's own request, so an idle pair needs half the batches.
-    const bool is_routine =
-        shards_.identity().is_spread && routes && request.is_on_time &&
-        leadership.granted_leases().has_renewed_since(node, now - 2 * held_.interval());
-    peers_.sessions().to(node).renew_by(is_routine ? request.received + held_.interval() : now);
-    leadership.granted_leases().allow(node, now, routes);
-    leadership.feeds().promise(node, local.replica->applied());
-    peers_.sessions().to(node).leases.push_back({local.id, request.number,
-                                                 routes ? local.replica->applied().value() : 0,
-                                                 leadership.processes().attachment_of(node)});
+    renew(local, node, request, now);
   }
+}
+
+void LeaseExchange::renew(LocalShard& local, NodeId node, const LeaseRequest& request,
+                          Instant now) {
+  Leadership& leadership = *local.leadership;
+  const bool routes = leadership.is_attached(node) && follows_closely(local.id, node) &&
+                      !leadership.replies().waits_for(node, now, kRoutePatience);
+  // A plain renewal waits for this node's own request, so an idle pair needs half the batches.
+  const bool is_routine =
+      shards_.identity().is_spread && routes && request.is_on_time &&
+      leadership.granted_leases().has_renewed_since(node, now - 2 * held_.interval());
+  peers_.sessions().to(node).renew_by(is_routine ? request.received + held_.interval() : now);
+  leadership.granted_leases().allow(node, now, routes);
+  leadership.feeds().promise(node, local.replica->applied());
+  peers_.sessions().to(node).leases.push_back({local.id, request.number,
+                                               routes ? local.replica->applied().value() : 0,
+                                               leadership.processes().attachment_of(node)});
 }
 
 // A node that is still being filled could not use the lease, and yet each SUBSCRIBE would have to

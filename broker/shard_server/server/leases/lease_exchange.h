@@ -97,6 +97,8 @@ class LeaseExchange {
   };
 
   void grant(NodeId node, LeaseRequest& request, Instant now);
+  // Writes the reply of one shard that is led here.
+  void renew(LocalShard& local, NodeId node, const LeaseRequest& request, Instant now);
   // Returns whether `node` is likely to use a lease on the routes of a shard that is led here.
   [[nodiscard]] bool follows_closely(ShardId shard, NodeId node) const;
   void look(KnownShard& known, Instant now);
