@@ -180,7 +180,6 @@ void BatchExchange::read_as_owner(NodeId from, PeerBatch& peer_batch) {
   }
 }
 
-// Reads what owners and other shards send to the shards that are led here.
 void BatchExchange::propose(NodeId from, records::LaneBatch& batch) {
   const bool is_of_a_shard = records::is_shard_lane(batch.batch.lane);
   Leadership* leadership =
@@ -199,6 +198,7 @@ void BatchExchange::propose(NodeId from, records::LaneBatch& batch) {
   }
 }
 
+// Reads what owners and other shards send to the shards that are led here.
 void BatchExchange::read_as_leader(NodeId from, PeerBatch& peer_batch) {
   for (const records::RoutesKnown& known : peer_batch.routes_known) {
     if (Leadership* leadership = needs_.shards.leadership(known.shard)) {
