@@ -96,6 +96,7 @@ struct ListenersConfig {
 struct CoapConfig {
   std::uint32_t devices_max = 100'000;
   std::uint32_t dtls_peers_max = 10'000;
+  std::uint32_t dtls_resumption_seconds = 0;  // 0 resumes no session.
   std::uint32_t ack_timeout_milliseconds = 2'000;
   std::uint32_t ping_seconds = 3'600;  // 0 sends no pings.
   std::uint32_t session_expiry_seconds = 604'800;

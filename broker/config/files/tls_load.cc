@@ -168,6 +168,7 @@ TlsContexts load_listeners(const Config& config, const net::TlsTicketKey& ticket
     if (config.tls.session_tickets) {
       settings.ticket_key = ticket_key;
     }
+    settings.kept_sessions = {config.coap.dtls_resumption_seconds, config.coap.dtls_peers_max};
     contexts.back() = context_of(settings, before, problems);
   });
   return contexts;

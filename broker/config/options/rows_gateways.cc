@@ -31,6 +31,15 @@ constexpr std::array kGatewayRows = {
         .field = OPTION_FIELD(config.coap.dtls_peers_max),
     },
     Option{
+        .name = "coap.dtls_resumption_seconds",
+        .type = OptionType::kInteger,
+        .min = 0,
+        .max = 604'800,
+        .help = "For so long after a full handshake, a device may resume its DTLS session from any "
+                "address and port. 0 turns that off.",
+        .field = OPTION_FIELD(config.coap.dtls_resumption_seconds),
+    },
+    Option{
         .name = "coap.ack_timeout_milliseconds",
         .type = OptionType::kInteger,
         .min = 10,

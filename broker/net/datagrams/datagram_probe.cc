@@ -27,6 +27,8 @@ DatagramProbe::DatagramProbe(MetricSheet& sheet)
                               "DTLS handshakes now under way."})),
       peers_(&sheet.add(
           {MetricKind::kGauge, "godwit_dtls_peers", "Peers that now have a DTLS association."})),
+      resumed_(&sheet.add({MetricKind::kCounter, "godwit_dtls_resumed_total",
+                           "Finished DTLS handshakes that have resumed a session."})),
       dropped_(labelled_rows(sheet,
                              {MetricKind::kCounter, "godwit_udp_dropped_total",
                               "Datagrams and DTLS records that were dropped.", "reason"},

@@ -49,7 +49,10 @@ class DatagramProbe {
     unfinished_->decrement();
     handshakes_[static_cast<std::size_t>(how)]->increment();
   }
-  void association_began() { peers_->increment(); }
+  void association_began(bool is_resumed) {
+    peers_->increment();
+    resumed_->add(is_resumed ? 1 : 0);
+  }
   void association_ended(DtlsEnd why) {
     peers_->decrement();
     closed_[static_cast<std::size_t>(why)]->increment();
@@ -61,6 +64,7 @@ class DatagramProbe {
   Metric* cookies_;
   Metric* unfinished_;
   Metric* peers_;
+  Metric* resumed_;
   std::array<Metric*, static_cast<std::size_t>(DatagramDrop::kCount)> dropped_;
   std::array<Metric*, static_cast<std::size_t>(DtlsOutcome::kCount)> handshakes_;
   std::array<Metric*, static_cast<std::size_t>(DtlsEnd::kCount)> closed_;

@@ -62,6 +62,23 @@ std::size_t agreed_data_bytes_max(const SSL* connection) {
   return is_limited ? std::size_t{256} << code : SSL3_RT_MAX_PLAIN_LENGTH;
 }
 
+// A resumed handshake shows no certificates. So the session keeps their ids for bans and revocation
+// lists, and ends with the first of them that expires.
+bool bind_session_to_chain(SSL* connection) {
+  constexpr long kSecondsPerDay = 86'400;
+  SSL_SESSION* session = SSL_get_session(connection);
+  const STACK_OF(X509)* chain = SSL_get0_verified_chain(connection);
+  long seconds_left = SSL_SESSION_get_timeout(session);
+  for (int i = 0; i < sk_X509_num(chain); ++i) {
+    int days = 0;
+    int seconds = 0;
+    ASN1_TIME_diff(&days, &seconds, nullptr, X509_get0_notAfter(sk_X509_value(chain, i)));
+    seconds_left = std::clamp(days * kSecondsPerDay + seconds - 1, 0L, seconds_left);
+  }
+  return SSL_SESSION_set_timeout(session, seconds_left) == 1 &&
+         keep_chain_in_ticket(connection, nullptr) == 1;
+}
+
 // OpenSSL's two record buffers are half of a peer's memory, so they exist only during a call. DTLS
 // ignores SSL_MODE_RELEASE_BUFFERS, and does not allocate a missing write buffer by itself. Freeing
 // them is safe even with CVE-2024-4741, because each record is given whole and is read whole.
@@ -82,10 +99,18 @@ class RecordBuffers {
 
 }  // namespace
 
-void DtlsConnection::Free::operator()(ssl_st* connection) const { SSL_free(connection); }
+void DtlsConnection::Free::operator()(ssl_st* connection) const {
+  // OpenSSL would forget the session of an association that ends without a goodbye.
+  SSL_set_shutdown(connection, SSL_SENT_SHUTDOWN);
+  SSL_free(connection);
+}
 
 DtlsConnection::DtlsConnection(std::shared_ptr<const TlsContext> context, const DtlsIo& io)
     : context_(std::move(context)), io_(io) {}
+
+bool DtlsConnection::is_resumed() const {
+  return connection_ != nullptr && SSL_session_reused(connection_.get()) == 1;
+}
 
 bool DtlsConnection::begin() {
   connection_.reset(context_->new_connection());
@@ -143,6 +168,11 @@ void DtlsConnection::shake_hands(const DtlsRecord& record) {
 
 void DtlsConnection::finish_handshake() {
   SSL* connection = connection_.get();
+  SSL_CTX* shared = SSL_get_SSL_CTX(connection);
+  if (SSL_CTX_get_session_cache_mode(shared) != SSL_SESS_CACHE_OFF && !is_resumed() &&
+      !bind_session_to_chain(connection)) {
+    SSL_CTX_remove_session(shared, SSL_get_session(connection));
+  }
   if (lacks_name(connection, context_->identity())) {
     close();
     fail_with(kLacksName);

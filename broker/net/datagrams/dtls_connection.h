@@ -40,6 +40,9 @@ class DtlsConnection {
   // Returns the cause of kFailed, in words that do not come from the peer.
   [[nodiscard]] std::string_view problem() const { return problem_; }
 
+  // Returns true if the ClientHello has named a session that the context keeps.
+  [[nodiscard]] bool is_resumed() const;
+
   // The first record is a ClientHello whose cookie the caller has checked.
   void shake_hands(const DtlsRecord& record);
   // Sends the last flight again if it is time. Returns how long to wait for the next call.

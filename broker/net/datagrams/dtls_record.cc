@@ -53,7 +53,7 @@ std::optional<DtlsHello> client_hello_in(const DtlsRecord& record) {
   BigEndianReader fragment(message.run(message.number(3)));
   static_cast<void>(fragment.run(2));  // OpenSSL judges the version.
   const ByteView random = fragment.run(32);
-  static_cast<void>(fragment.run(fragment.number(1)));  // No session is resumed.
+  static_cast<void>(fragment.run(fragment.number(1)));  // OpenSSL looks up the session id.
   const ByteView cookie = fragment.run(fragment.number(1));
   if (offset != 0 || !fragment.ok()) {
     return std::nullopt;

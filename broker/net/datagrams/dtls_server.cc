@@ -14,6 +14,10 @@ namespace {
 
 constexpr std::string_view kKeyIsGone = "the pre-shared key was removed or changed";
 
+bool needs_association(const DtlsRecord& record) {
+  return record.is_encrypted && record.content != DtlsContent::kHandshake;
+}
+
 }  // namespace
 
 DatagramPeer DtlsServer::Peer::id() const {
@@ -103,9 +107,11 @@ void DtlsServer::take_hello(const DatagramPeer& from, const DtlsRecord& record,
 
 // An encrypted Finished goes to both: it ends the new handshake, or repeats the end of the old one.
 void DtlsServer::take_record(const DatagramPeer& from, const DtlsRecord& record) {
-  const bool is_of_handshake = !record.is_encrypted || record.content == DtlsContent::kHandshake;
-  const auto begun = is_of_handshake ? unfinished_.places.find(from) : unfinished_.places.end();
-  const bool has_begun = begun != unfinished_.places.end();
+  const auto begun = unfinished_.places.find(from);
+  // A peer that resumes has the last word, so its first request follows its Finished at once.
+  const bool has_begun = begun != unfinished_.places.end() &&
+                         (!needs_association(record) || (begun->second->connection.is_resumed() &&
+                                                         !begun->second->input.empty()));
   if (has_begun) {
     keep_for_step(begun->second, record);
   }
@@ -161,9 +167,15 @@ void DtlsServer::step(Instant now) {
   DtlsConnection& connection = peer->connection;
   const Bytes input = std::exchange(peer->input, {});
   ByteView rest = input;
+  std::vector<DtlsRecord> early;
   while (const std::optional<DtlsRecord> record = take_dtls_record(rest)) {
-    connection.shake_hands(*record);
+    if (needs_association(*record)) {
+      early.push_back(*record);
+    } else {
+      connection.shake_hands(*record);
+    }
   }
+  const DatagramPeer address = peer->address;
   if (connection.state() == DtlsState::kShakingHands) {
     schedule(peer, std::min(peer->deadline, now + connection.repeat_flight()));
   }
@@ -173,6 +185,9 @@ void DtlsServer::step(Instant now) {
     give_up(peer, DtlsOutcome::kFailed, connection.problem());
   } else if (connection.state() == DtlsState::kClosed) {
     give_up(peer, DtlsOutcome::kAbandoned, "the peer gave up");
+  }
+  for (const DtlsRecord& record : early) {
+    take_record(address, record);
   }
 }
 
@@ -196,7 +211,7 @@ void DtlsServer::admit(Place peer) {
   finished_.places.emplace(peer->address, peer);
   peer->association = ++last_association_;
   needs_.probe.handshake_ended(DtlsOutcome::kDone);
-  needs_.probe.association_began();
+  needs_.probe.association_began(peer->connection.is_resumed());
 }
 
 void DtlsServer::give_up(Place peer, DtlsOutcome how, std::string_view what) {

@@ -204,6 +204,14 @@ void set_tickets(SSL_CTX* context, const TlsServerSettings& settings) {
   CHECK(SSL_CTX_set_session_ticket_cb(context, &keep_chain_in_ticket, &judge_ticket, nullptr) == 1);
 }
 
+// The sessions belong to one context, so none outlives a change of keys, CAs or revocation lists.
+void keep_sessions(SSL_CTX* context, const KeptSessions& kept) {
+  SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_SERVER);
+  // OpenSSL 3.0 keeps one session fewer than this size.
+  SSL_CTX_sess_set_cache_size(context, long{kept.count_max} + 1);
+  SSL_CTX_set_timeout(context, kept.seconds);
+}
+
 bool is_ip_address(const std::string& host) {
   in6_addr ignored{};
   return inet_pton(AF_INET, host.c_str(), &ignored) == 1 ||
@@ -221,7 +229,12 @@ void TlsContext::FreeContext::operator()(ssl_ctx_st* context) const { SSL_CTX_fr
 
 TlsContext::TlsContext(bool is_client) : is_client_(is_client) {}
 
-TlsContext::~TlsContext() = default;
+// Open connections keep OpenSSL's context alive, but nobody can resume its sessions any more.
+TlsContext::~TlsContext() {
+  if (context_ != nullptr) {
+    SSL_CTX_flush_sessions(context_.get(), 0);
+  }
+}
 
 TlsContext::Built TlsContext::server(const TlsServerSettings& settings) {
   Problems problems;
@@ -269,6 +282,9 @@ void TlsContext::set_up_server(const TlsServerSettings& settings, Problems& prob
   SSL_CTX_set_verify_depth(context, kClientChainDepthMax);
   SSL_CTX_set_max_cert_list(context, kClientChainBytesMax);
   set_tickets(context, settings);
+  if (settings.is_for_datagrams && settings.kept_sessions.seconds > 0) {
+    keep_sessions(context, settings.kept_sessions);
+  }
   SSL_CTX_set_cert_cb(context, &TlsContext::choose_certificate, this);
   if (!application_protocol_.empty()) {
     SSL_CTX_set_alpn_select_cb(context, &TlsContext::choose_protocol, this);

@@ -47,6 +47,12 @@ using TlsTicketKey = std::array<std::byte, 80>;
 // The keys are listed by identity.
 using PreSharedKeys = std::map<std::string, Bytes, std::less<>>;
 
+// A context for datagrams keeps sessions, which devices resume by their ids (ADR 0069).
+struct KeptSessions {
+  std::uint32_t seconds = 0;  // 0 keeps none.
+  std::uint32_t count_max = 1;
+};
+
 struct TlsServerSettings {
   TlsCertificate certificate;  // With pre-shared keys it may be left as it is, without a name.
   // The first of these certificates that matches the client's server name (SNI) is used.
@@ -56,10 +62,11 @@ struct TlsServerSettings {
   TlsText client_ca;           // CAs trusted for client certificates; not empty unless kOff.
   std::optional<TlsText> crl;  // If set, each CA of a client's chain needs its list here.
   CertificateIdentity identity = CertificateIdentity::kNone;
-  std::optional<TlsTicketKey> ticket_key;  // Without a key, no session is resumed.
+  std::optional<TlsTicketKey> ticket_key;  // Without a key, there are no tickets.
   std::string application_protocol;        // ALPN protocol, chosen if the client offers it: "mqtt".
-  std::shared_ptr<const PreSharedKeys> keys = {};  // With keys, no session is resumed.
-  bool is_for_datagrams = false;  // This means DTLS 1.2 without resumption, whatever the minimum.
+  std::shared_ptr<const PreSharedKeys> keys = {};  // With keys, there are no tickets.
+  bool is_for_datagrams = false;  // This means DTLS 1.2 without tickets, whatever the minimum.
+  KeptSessions kept_sessions = {};
 };
 
 struct TlsClientSettings {
