@@ -17,7 +17,8 @@ LISTENER = table("listener.coap", bind="127.0.0.1:0")
 CON, NON, ACK, RST = range(4)
 EMPTY, GET, POST, PUT, DELETE = "0.00", "0.01", "0.02", "0.03", "0.04"
 OPTIONS = {"etag": 4, "observe": 6, "path": 11, "format": 12, "max_age": 14, "query": 15, "accept": 17, "block2": 23,
-           "block1": 27, "size2": 28, "proxy_uri": 35, "size1": 60, "echo": 252, "no_response": 258}
+           "block1": 27, "size2": 28, "proxy_uri": 35, "size1": 60, "echo": 252, "no_response": 258,
+           "request_tag": 292}
 BLOCK_BYTES = 1024
 MORE = 8
 REPEAT_SECONDS = 2

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "broker/gateway/coap/clients/fetcher.h"
 #include "broker/gateway/coap/clients/login_checker.h"
 #include "broker/gateway/coap/clients/observer.h"
 #include "broker/gateway/coap/clients/publisher.h"
@@ -55,6 +56,12 @@ void route_read(const std::shared_ptr<Context>& context, const Ticket& ticket,
                              request.lists_collection});
 }
 
+void remove_session(const Login& login, const Ticket& ticket, const Request& request) {
+  client::ClientSettings settings;
+  settings.client_id = login.observation_id(request.topic);
+  login.make<SessionRemover>(std::move(settings), ticket);
+}
+
 // The response has no payload, which a device might take for one more message.
 void route_cancel(const std::shared_ptr<Context>& context, const Ticket& ticket,
                   const Request& request, Resource resource) {
@@ -70,9 +77,19 @@ void route_cancel(const std::shared_ptr<Context>& context, const Ticket& ticket,
   if (request.keeps_session || login.device_id().empty()) {
     return answer_empty();
   }
-  client::ClientSettings settings;
-  settings.client_id = login.observation_id(request.topic);
-  login.make<SessionRemover>(std::move(settings), ticket);
+  remove_session(login, ticket, request);
+}
+
+void route_queue(const std::shared_ptr<Context>& context, const Ticket& ticket,
+                 const Request& request) {
+  const Login login(context, ticket, request.client_name);
+  if (login.device_id().empty()) {
+    ticket.refuse({Problem::kBadRequest, "A queue needs a user or client=NAME."});
+  } else if (request.kind == Request::kFetch) {
+    Fetcher::serve(context, login, ticket, request);
+  } else {
+    remove_session(login, ticket, request);
+  }
 }
 
 void route_login(const std::shared_ptr<Context>& context, Ticket ticket, const Request& request) {
@@ -81,7 +98,7 @@ void route_login(const std::shared_ptr<Context>& context, Ticket ticket, const R
   if (!facts.proven_name.empty()) {
     return ticket.refuse({Problem::kBadRequest, "The key or the certificate is the login."});
   }
-  auto password = context->logins.collect(context->hash(request.tag, context->hash(peer)),
+  auto password = context->logins.collect(context->hash_of_tag(request, context->hash(peer)),
                                           ticket.request, request);
   if (!password) {
     return ticket.refuse({Problem::kIncomplete});
@@ -125,6 +142,9 @@ void route(const std::shared_ptr<Context>& context, Ticket ticket, Request& requ
   }
   if (request.publishes()) {
     return route_publish(context, std::move(ticket), request, type);
+  }
+  if (request.is_for_queue()) {
+    return route_queue(context, ticket, request);
   }
   const Resource resource = resource_of(*context, request);
   if (request.kind == Request::kObserve) {

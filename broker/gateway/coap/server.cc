@@ -16,6 +16,14 @@ using gateway::DatagramPeer;
 // A turn handles the deadlines of at most this many devices.
 constexpr std::size_t kDeadlinesPerTurn = 512;
 
+bool needs_proof(const Request& request) {
+  const bool lists_topics = request.kind == Request::kDiscover && !request.topic.empty();
+  // A forged request must neither take the place of a login nor cost the check of a password.
+  const bool logs_in = request.kind == Request::kLogin &&
+                       (!request.has_more_blocks() || request.block1->number == 0);
+  return request.kind == Request::kObserve || request.is_for_queue() || lists_topics || logs_in;
+}
+
 class Server final : public gateway::DatagramGateway {
  public:
   Server(const Settings& settings, gateway::LocalClients& clients, MetricSheet& metrics)
@@ -111,12 +119,7 @@ void Server::take_request(Sender& sender, const Message& message, ByteView datag
   if (answers_repetition(sender, exchange, *request)) {
     return context.probe.duplicates.increment();
   }
-  const bool lists_topics = request->kind == Request::kDiscover && !request->topic.empty();
-  // A forged request must neither take the place of a login nor cost the check of a password.
-  const bool logs_in = request->kind == Request::kLogin &&
-                       (!request->has_more_blocks() || request->block1->number == 0);
-  if (!to.is_proven && counts_echo &&
-      (request->kind == Request::kObserve || lists_topics || logs_in || is_half_full())) {
+  if (!to.is_proven && counts_echo && (needs_proof(*request) || is_half_full())) {
     return challenge(context, sender.peer, exchange);
   }
   if (const auto problem = lack_of_room(sender, *request)) {
@@ -182,8 +185,9 @@ std::optional<Problem> Server::lack_of_room(const Sender& sender, const Request&
   if (sender.device != nullptr && !sender.device->has_room()) {
     return Problem{Problem::kBusy};
   }
-  const bool frees_memory =
-      request.kind == Request::kCancel || fetches_notification(sender, request);
+  const bool frees_memory = request.kind == Request::kCancel ||
+                            request.kind == Request::kEndQueue ||
+                            fetches_notification(sender, request);
   if (context_->budget.is_full() && !frees_memory) {
     return Problem{Problem::kFull, "The node's memory for CoAP is used up."};
   }

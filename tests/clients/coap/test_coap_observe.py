@@ -3,6 +3,7 @@
 import unittest
 
 from coap_nodes import HASTY, LARGEST, CoapTest, numbered
+from connectors.traffic import Publisher
 from kit.broker import table
 from kit.coap import CON, EMPTY, GET, RST, block
 from kit.seeds import noise
@@ -56,6 +57,16 @@ class Observe(CoapTest):
         self.broker.restart()
         back = self.observer()
         self.assertEqual([back.notification().payload for _ in range(2)], [b"first", b"second"])
+
+    def test_the_numbers_go_on_rising_from_a_new_port_after_a_burst(self):
+        self.start_coap()
+        for target in (TARGET, "/ps/t"):
+            with self.subTest(target=target):
+                device = self.observer(target)
+                Publisher([self.broker.port]).send([("t", payload) for payload in numbered(2000)])
+                last = [device.notification() for _ in range(2000)][-1].number("observe")
+                again = self.device().request(GET, target, observe=0, token=self.token).expect("2.05").number("observe")
+                self.assertIn((again - last) % 2**24, range(1, 2**23))
 
     def test_a_reset_keeps_what_was_not_acknowledged(self):
         self.start_coap()

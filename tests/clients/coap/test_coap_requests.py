@@ -76,6 +76,15 @@ class Requests(CoapTest):
             first = device.request(GET, "/ps/t", block2=block(0, size=size)).expect("2.05")
             self.assertEqual((len(first.payload), device.download("/ps/t", first)), (size, payload))
 
+    def test_an_empty_request_tag_differs_from_none(self):
+        device, subscriber = self.device().prove(), self.subscriber("t")
+        uploads = ((None, b"a"), (b"", b"b"), (b"\0", b"c"))
+        for tag, letter in uploads:
+            device.request(POST, "/ps/t", letter * 16, block1=block(0, True, 16), request_tag=tag).expect("2.31")
+        for tag, letter in uploads:
+            device.request(POST, "/ps/t", letter, block1=block(1, False, 16), request_tag=tag).expect("2.04")
+            self.assertEqual(subscriber.receive_message().payload, letter * 17)
+
     def test_blocks_of_two_states_are_never_mixed_unnoticed(self):
         device = self.device()
         self.publish("t", b"a" * 2000, retain=True)

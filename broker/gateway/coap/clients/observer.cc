@@ -10,13 +10,6 @@ namespace {
 
 constexpr std::uint32_t kSequenceNumbers = 1U << 24U;
 
-// A device that registers again with its old token drops notifications whose numbers are lower than
-// those it has seen, even from another node. So the numbers start from a clock that runs as fast as
-// the Outbox sends in the long run.
-std::uint32_t first_sequence(const front::FrontSettings& settings) {
-  return static_cast<std::uint32_t>(settings.milliseconds_since_1970() / 8);
-}
-
 client::ClientSettings observer_settings(std::string client_id, std::uint32_t expiry_seconds) {
   client::ClientSettings settings;
   if (!client_id.empty()) {
@@ -64,6 +57,8 @@ void Observer::serve(const std::shared_ptr<Context>& context, const Ticket& tick
     if (observer == nullptr) {
       return;
     }
+    observer->name_ =
+        context->hash(as_bytes(request.topic), context->hash(as_bytes(login.device_id())));
   } else if (observer->registration_.request != ticket.request) {
     // An error under the old token might end the new observation at the device.
     device.dismiss(std::exchange(observer->registration_, ticket).request);
@@ -80,7 +75,6 @@ void Observer::serve(const std::shared_ptr<Context>& context, const Ticket& tick
 
 Observer::Observer(Needs needs, std::shared_ptr<Context> context, Ticket ticket, std::string topic)
     : DeviceClient(std::move(needs), std::move(context)),
-      sequence_(first_sequence(this->context().front.settings())),
       registration_(std::move(ticket)),
       topic_(std::move(topic)) {
   registration_.device->add(*this);
@@ -129,11 +123,17 @@ void Observer::begin(mqtt::MessageRef retained) {
 }
 
 Content Observer::content_of(mqtt::MessageRef message) {
+  ObserveNumbers& numbers = context().observe_numbers;
+  const std::uint64_t time = context().front.settings().milliseconds_since_1970();
+  // Devices without a name differ only in their tokens.
+  const std::uint64_t key = context().hash(ByteView(token.bytes).first(token.size), name_);
+  sequence_ = (sequence_ == 0 ? numbers.last_of(key, time) : sequence_) + 1;
+  numbers.note(key, sequence_, time);
   return {std::move(message),
           resource,
           {.exponent = block_exponent_},
           this,
-          ++sequence_ % kSequenceNumbers};
+          static_cast<std::uint32_t>(sequence_ % kSequenceNumbers)};
 }
 
 void Observer::message(const mqtt::Publish& message) {

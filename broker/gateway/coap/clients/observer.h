@@ -63,7 +63,8 @@ class Observer final : public DeviceClient, public Observation {
 
   Phase phase_ = Phase::kSubscribing;
   std::uint8_t block_exponent_ = Block::kExponentMax;
-  std::uint32_t sequence_;
+  std::uint64_t sequence_ = 0;  // It is 0 until the first response.
+  std::uint64_t name_ = 0;  // This hash of the device's id and the topic is the same at any port.
   Ticket registration_;
   const std::string topic_;
   Fifo<Held> held_;

@@ -15,6 +15,7 @@ using Flaw = std::optional<Problem>;
 
 constexpr std::string_view kCollectionPath = "/ps";
 constexpr std::string_view kTopicsPath = "/ps/";
+constexpr std::string_view kQueuesPath = "/queue/";
 constexpr std::string_view kLoginPath = "/login";
 constexpr std::string_view kDiscoveryPath = "/.well-known/core";
 
@@ -69,6 +70,9 @@ class RequestReader {
     }
     if (path_ == kLoginPath) {
       return read_login();
+    }
+    if (path_.starts_with(kQueuesPath)) {
+      return read_queue();
     }
     if (Flaw flaw = is_discovery() ? read_discovery() : read_topic()) {
       return flaw;
@@ -170,12 +174,25 @@ class RequestReader {
         return bad_request("The filters are `rt` and `href`.");
       }
       (name == "rt" ? type_filter_ : link_filter_) = value;
-    } else if (name == "sessionExpiry") {
+    } else {
+      return read_session_parameter(text, name, value);
+    }
+    return {};
+  }
+
+  Flaw read_session_parameter(std::string_view text, std::string_view name,
+                              std::string_view value) {
+    if (name == "sessionExpiry") {
       const auto [end, error] =
           std::from_chars(value.begin(), value.end(), request_.session_expiry_seconds.emplace());
       if (error != std::errc() || end != value.end()) {
         return bad_request("`sessionExpiry` must be a number of seconds.");
       }
+    } else if (path_.starts_with(kQueuesPath)) {
+      return name == "ack" ? read_ack(value)
+                           : bad_request(
+                                 "The parameters are client=NAME, login=HANDLE, "
+                                 "sessionExpiry=SECONDS and ack=ETAG.");
     } else if (text == "keep=true" || text == "keep=false") {
       request_.keeps_session = value == "true";
     } else {
@@ -183,6 +200,34 @@ class RequestReader {
           "The parameters are client=NAME, login=HANDLE, sessionExpiry=SECONDS and keep=true.");
     }
     return {};
+  }
+
+  Flaw read_ack(std::string_view digits) {
+    if (digits.empty()) {
+      return {};
+    }
+    const auto [end, error] =
+        std::from_chars(digits.begin(), digits.end(), request_.ack.emplace(), 16);
+    if (error != std::errc() || end != digits.end() || digits.size() != 2 * sizeof(std::uint64_t)) {
+      return bad_request("`ack` must be the ETag of a message, in 16 hexadecimal digits.");
+    }
+    return {};
+  }
+
+  Flaw read_queue() {
+    const Code method = message_.head.code;
+    if (method != Code::kGet && method != Code::kDelete) {
+      return Problem{Problem::kWrongMethod};
+    }
+    if (request_.session_expiry_seconds == 0U) {
+      return bad_request("A queue needs a `sessionExpiry` above 0.");
+    }
+    request_.kind = method == Code::kGet ? Request::kFetch : Request::kEndQueue;
+    request_.topic = path_.substr(kQueuesPath.size());
+    if (Flaw flaw = check_topic()) {
+      return flaw;
+    }
+    return check_payload();
   }
 
   Flaw read_login() {

@@ -19,7 +19,18 @@ inline constexpr std::size_t kPasswordBytesMax = std::size_t{16} << 10U;
 
 // The views point into the datagram.
 struct Request {
-  enum Kind : std::uint8_t { kPublish, kSet, kForget, kRead, kObserve, kCancel, kDiscover, kLogin };
+  enum Kind : std::uint8_t {
+    kPublish,
+    kSet,
+    kForget,
+    kRead,
+    kObserve,
+    kCancel,
+    kDiscover,
+    kLogin,
+    kFetch,
+    kEndQueue
+  };
 
   Kind kind = kRead;
   // For kDiscover this is the filter of the topics to list, or empty if none are asked for.
@@ -32,22 +43,25 @@ struct Request {
   Block block2;
   bool has_observe = false;
   std::optional<std::uint32_t> echo;
-  ByteView tag;
+  std::optional<ByteView> tag;  // RFC 9175 section 3.2: an empty one differs from none.
   std::uint8_t no_response = 0;
 
   std::string_view client_name;
   std::string_view user_name;  // Only kLogin has one.
   std::optional<std::string_view> login_handle;
   std::optional<std::uint32_t> session_expiry_seconds;
+  std::optional<std::uint64_t> ack;  // This is the ETag of a fetched message.
   bool keeps_session = false;
   bool lists_collection = false;  // The link to /ps passes the filter of kDiscover.
 
   [[nodiscard]] bool publishes() const { return kind <= kForget; }
+  [[nodiscard]] bool is_for_queue() const { return kind == kFetch || kind == kEndQueue; }
   [[nodiscard]] bool has_more_blocks() const { return block1 && block1->has_more; }
 };
 
-inline constexpr auto kRequestNames = std::to_array<std::string_view>(
-    {"publish", "set", "forget", "read", "observe", "cancel", "discover", "login"});
+inline constexpr auto kRequestNames =
+    std::to_array<std::string_view>({"publish", "set", "forget", "read", "observe", "cancel",
+                                     "discover", "login", "fetch", "end_queue"});
 
 // The message must be well formed, and have a code of class 0.
 [[nodiscard]] Result<Request, Problem> parse_request(const Message& message,

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/encoding/big_endian.h"
 #include "broker/gateway/coap/codec/content_format.h"
 
 namespace godwit::coap {
@@ -35,7 +36,13 @@ void encode(Head head, const Response& response, Bytes& out) {
   using enum OptionNumber;
   head.code = response.code;
   Writer writer(head, out);
-  writer.number(kEtag, response.etag);
+  if (response.receipt) {
+    Bytes etag;
+    put_big_endian(etag, *response.receipt, sizeof(*response.receipt));
+    writer.option(kEtag, etag);
+  } else {
+    writer.number(kEtag, response.etag);
+  }
   writer.number(kObserve, response.observe);
   writer.number(kContentFormat, response.format);
   writer.number(kMaxAge, response.max_age_seconds);

@@ -16,6 +16,7 @@ struct Response {
 
   Code code = Code::kContent;
   Number etag = {};
+  std::optional<std::uint64_t> receipt = {};  // A fetched message has this ETag of eight bytes.
   Number observe = {};
   Number format = {};
   Number max_age_seconds = {};

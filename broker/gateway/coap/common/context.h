@@ -7,6 +7,7 @@
 
 #include "broker/gateway/coap/codec/response.h"
 #include "broker/gateway/coap/common/kept_logins.h"
+#include "broker/gateway/coap/common/observe_numbers.h"
 #include "broker/gateway/coap/common/probe.h"
 #include "broker/gateway/coap/common/recent_requests.h"
 #include "broker/gateway/coap/common/settings.h"
@@ -16,6 +17,7 @@
 namespace godwit::coap {
 
 class Device;
+class Fetcher;
 class Publisher;
 
 using Deadlines = std::multimap<Instant, Device*>;
@@ -30,9 +32,11 @@ struct Context {
   KeptLogins logins{settings.key,
                     front.settings().memory_budget_bytes / Limits::kLoginBudgetDivisor,
                     probe.logins_dropped};
+  ObserveNumbers observe_numbers{settings.devices_max};
   gateway::DatagramPort* network = nullptr;
   Deadlines deadlines = {};
   std::unordered_map<std::uint64_t, Publisher*> publishers = {};  // See Device::publisher_key.
+  std::unordered_map<std::uint64_t, Fetcher*> fetchers = {};
   std::size_t client_count = 0;
   std::uint64_t draws = 0;
   Bytes datagram = {};  // Each response is encoded here.
@@ -45,6 +49,9 @@ struct Context {
   [[nodiscard]] std::uint64_t hash(const gateway::DatagramPeer& peer,
                                    std::uint64_t seed = 0) const {
     return hash(std::as_bytes(std::span(&peer, 1)), seed);
+  }
+  [[nodiscard]] std::uint64_t hash_of_tag(const Request& request, std::uint64_t seed) const {
+    return request.tag ? hash(*request.tag, hash(ByteView(), seed)) : seed;
   }
   [[nodiscard]] std::uint64_t random() { return hash(ByteView(), ++draws); }
 

@@ -19,6 +19,8 @@ struct Probe {
                               "Bytes of blocks and of waiting messages of CoAP devices."})),
         notifications(sheet.add({MetricKind::kCounter, "godwit_coap_notifications_total",
                                  "Notifications that CoAP devices have acknowledged."})),
+        fetched(sheet.add({MetricKind::kCounter, "godwit_coap_fetched_total",
+                           "Messages that CoAP devices have fetched and acknowledged."})),
         retransmissions(sheet.add({MetricKind::kCounter, "godwit_coap_retransmissions_total",
                                    "Confirmable CoAP messages that were sent again."})),
         unanswered(sheet.add({MetricKind::kCounter, "godwit_coap_unanswered_total",
@@ -47,6 +49,7 @@ struct Probe {
   Metric& observations;
   Metric& held_bytes;
   Metric& notifications;
+  Metric& fetched;
   Metric& retransmissions;
   Metric& unanswered;
   Metric& duplicates;

@@ -30,7 +30,8 @@ struct Limits {
   // These limits are per device.
   static constexpr std::size_t kRequests = 128;
   static constexpr std::size_t kObservations = 32;
-  static constexpr std::uint16_t kPublishers = 256;  // Each `client` name has one.
+  static constexpr std::uint16_t kPublishers =
+      256;  // Each `client` name and fetched topic has one.
   static constexpr std::size_t kTransfers =
       4;  // So many payloads may come in blocks, and as many go.
 
@@ -38,6 +39,8 @@ struct Limits {
   static constexpr std::uint16_t kWindow = 8;
   static constexpr std::size_t kHeldMessages = 256;
   static constexpr std::size_t kHeldBytes = std::size_t{512} << 10U;  // QoS 0 is dropped beyond it.
+
+  static constexpr std::size_t kFetches = 4;  // So many requests may be open for one queue.
 
   // A node has at most this many local clients for each of Settings::devices_max.
   static constexpr std::size_t kClientsPerDevice = 4;

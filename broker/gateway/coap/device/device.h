@@ -25,6 +25,7 @@ struct Content {
   Block block;
   Observation* observation = nullptr;
   std::optional<std::uint32_t> observe = {};
+  std::optional<std::uint64_t> receipt = {};  // A Fetcher names its message, and serves each block.
 };
 
 class Device {
@@ -80,7 +81,7 @@ class Device {
   void say_farewell(const Problem& problem);
   void close();
 
-  // Returns the number of live publishers that this device has caused.
+  // Returns the number of live publishers and fetchers that this device has caused.
   [[nodiscard]] std::uint16_t& publishers() { return publishers_; }
 
  private:

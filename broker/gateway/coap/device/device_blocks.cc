@@ -15,7 +15,8 @@ Response first_response(const Content& content, Instant now) {
   Response response =
       content.message ? response_of(*content.message, content.block, now) : Response();
   response.observe = content.observe;
-  if (response.block2) {
+  response.receipt = content.receipt;
+  if (response.block2 && !content.receipt) {
     // All nodes give a payload the same ETag. The option may not be empty.
     response.etag =
         std::max(1U, static_cast<std::uint32_t>(siphash({}, content.message->payload())));
@@ -33,7 +34,7 @@ Transfers& Device::transfers() {
 }
 
 void Device::keep_download(const Content& content, const Response& first) {
-  if (first.has_more_blocks()) {
+  if (first.has_more_blocks() && !content.receipt) {
     const Instant until = context_.now() + Limits::kLifetime;
     transfers().keep({content.resource, content.message, *first.etag, first.observe,
                       content.block.offset() + first.payload.size(), content.observation, until,

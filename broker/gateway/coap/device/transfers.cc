@@ -7,7 +7,7 @@ namespace godwit::coap {
 
 bool Transfers::add_block(Resource resource, Request& request, Bytes& whole) {
   const std::uint64_t key =
-      context_.hash(request.tag, static_cast<std::uint64_t>(resource) + request.kind);
+      context_.hash_of_tag(request, static_cast<std::uint64_t>(resource) + request.kind);
   if (request.block1->number == 0) {
     std::erase_if(uploads_, [key](const Upload& one) { return one.key == key; });
     if (uploads_.size() == Limits::kTransfers) {
