@@ -214,6 +214,27 @@ Result<admin::Json, ApiFailure> sweep_until_done(const RunningNode& node, const 
   return answer;
 }
 
+Result<admin::Json, ApiFailure> clear_until_done(const RunningNode& node, const admin::Route& route,
+                                                 const Arguments& arguments) {
+  Arguments in_steps = arguments;
+  in_steps["cursor"] = "start";
+  const auto answer = sweep_until_done(node, route, std::move(in_steps));
+  // A node before 0.4.0 knows no steps. Its success also means that the queue is empty.
+  return !answer && answer.error().status == 400 ? send_route(node, route, arguments) : answer;
+}
+
+Result<admin::Json, ApiFailure> send_until_done(const RunningNode& node, const admin::Route& route,
+                                                const Arguments& arguments) {
+  if (route.command == "retained delete") {
+    return delete_until_done(node, route, arguments);
+  }
+  if (route.command == "queues clear") {
+    return clear_until_done(node, route, arguments);
+  }
+  return takes(route, "cursor") ? sweep_until_done(node, route, arguments)
+                                : send_route(node, route, arguments);
+}
+
 std::string answer_for_people(const admin::Route& route, admin::Json answer) {
   if (answer.contains("message")) {
     return cell_of(answer, "message") + '\n';
@@ -258,9 +279,7 @@ void run_route(const RunningNode& node, const CtlCommand& command, Console& cons
   if (takes(route, "cursor") && route.method == "GET") {
     return print_pages(node, command, std::move(arguments), console);
   }
-  const auto answer = route.command == "retained delete" ? delete_until_done(node, route, arguments)
-                      : takes(route, "cursor")           ? sweep_until_done(node, route, arguments)
-                                                         : send_route(node, route, arguments);
+  const auto answer = send_until_done(node, route, arguments);
   if (!answer) {
     return console.fail_with(answer.error());
   }

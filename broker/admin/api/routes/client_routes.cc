@@ -88,6 +88,12 @@ Outcome<Done> act_on_client(const Call& call) {
   return change_session(call, Which, id);
 }
 
+Outcome<Clearing> clear_queue_of_client(const Call& call) {
+  const std::string id = call.text("client_id");
+  const auto allowed = require_no_connector(call, id);
+  return allowed ? clear_queue(call, id) : fail(allowed.error());
+}
+
 std::vector<Route> routes_that_show_a_client() {
   return {
       {.method = "GET",
@@ -140,13 +146,18 @@ std::vector<Route> client_routes() {
                  .summary = "End a session with its subscriptions and queue",
                  .parameters = {kClientParameter},
                  .handler = &kHandler<act_on_client<kEndSession>>});
-  all.push_back({.method = "DELETE",
-                 .path = "sessions/{client_id}/queue",
-                 .role = Role::kSteer,
-                 .command = "queues clear",
-                 .summary = "Drop the messages that wait for a client",
-                 .parameters = {kClientParameter},
-                 .handler = &kHandler<act_on_client<kClearQueue>>});
+  all.push_back(
+      {.method = "DELETE",
+       .path = "sessions/{client_id}/queue",
+       .role = Role::kSteer,
+       .command = "queues clear",
+       .summary = "Drop the messages that wait for a client",
+       .parameters =
+           {kClientParameter,
+            {.name = "cursor",
+             .help =
+                 "To clear in steps: `start`, then the `next` of each answer until it is null"}},
+       .handler = &kHandler<clear_queue_of_client>});
   all.push_back({.method = "DELETE",
                  .path = "sessions/{client_id}/subscriptions",
                  .role = Role::kSteer,

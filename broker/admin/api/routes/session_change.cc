@@ -1,12 +1,24 @@
 #include "broker/admin/api/routes/session_change.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 
+#include "base/encoding/siphash.h"
 #include "broker/admin/api/routes/lookup.h"
 #include "broker/admin/api/shard_reader.h"
 
 namespace godwit::admin {
+
+// All steps of a clearing mean one session, and spare what has come since the first.
+struct ClearingCursor {
+  std::uint32_t client = 0;  // This is a hash of the client id.
+  std::uint64_t session = 0;
+  std::uint64_t before = 0;
+};
+GODWIT_FIELDS(ClearingCursor, client, session, before);
+
 namespace {
 
 using Act = front::Steering::Act;
@@ -14,6 +26,17 @@ using Effect = front::Steering::Effect;
 
 // An attempt is repeated after this time, or as soon as the session has changed.
 constexpr Duration kAttemptTime = std::chrono::milliseconds(500);
+// A shard clears nothing while its dead letters are under way, which is seldom for long. So the
+// pause of a clearing begins with this time, and doubles while nothing changes.
+constexpr Duration kFirstClearingPause = std::chrono::milliseconds(20);
+// A step of a clearing that has dropped something ends after this time, or this many messages.
+constexpr Duration kClearingStepTime = std::chrono::seconds(1);
+constexpr std::uint64_t kClearingStepMessages = 16'384;
+
+std::uint64_t left_by(const Mark& mark) {
+  return mark.next_sequence - mark.first_queued.value_or(mark.next_sequence) +
+         mark.read_ahead.size();
+}
 
 class SessionChange {
  public:
@@ -54,7 +77,45 @@ class SessionChange {
     return see_through(*mark);
   }
 
+  Outcome<Clearing> clear() {
+    const auto client = static_cast<std::uint32_t>(siphash({}, as_bytes(client_id_)));
+    if (call_.has("cursor")) {
+      step_ends_ = call_.host().now() + kClearingStepTime;
+    }
+    const bool begins = !call_.has("cursor") || call_.text("cursor") == "start";
+    const auto outcome = begins ? run() : go_on_clearing(client);
+    if (!outcome) {
+      return fail(outcome.error());
+    }
+    if (!rest_) {
+      return Clearing{outcome->message, 0, std::nullopt, outcome->missing};
+    }
+    return Clearing{outcome->message, left_by(*rest_),
+                    cursor_for(ClearingCursor{client, rest_->by.session, rest_->next_sequence}),
+                    outcome->missing};
+  }
+
  private:
+  Outcome<Done> go_on_clearing(std::uint32_t client) {
+    const auto cursor = call_.cursor_as<ClearingCursor>();
+    if (!cursor || cursor->client != client || cursor->session == 0) {
+      return problem(kInvalid,
+                     "`cursor` must be `start`, or the `next` of this queue's last step.");
+    }
+    const Mark begun{.by = {}, .next_sequence = cursor->before};
+    const Outcome<Mark> mark = read(&begun);
+    if (!mark) {
+      return fail(mark.error());
+    }
+    return mark->by.session == cursor->session ? see_through(*mark) : done();
+  }
+
+  [[nodiscard]] bool ends_step(const Mark& first, const Mark& mark) const {
+    return step_ends_ && left_by(mark) < left_by(first) &&
+           (call_.host().now() >= *step_ends_ ||
+            left_by(first) - left_by(mark) >= kClearingStepMessages);
+  }
+
   [[nodiscard]] bool clears_http_queue() const {
     return act_ == Act::kClearQueue && client_id_.starts_with(front::kHttpClientPrefix);
   }
@@ -96,20 +157,31 @@ class SessionChange {
       tried = first;
     }
     Instant again = call_.host().now() + kAttemptTime;
+    Duration pause = kAttemptTime;
     Outcome<Mark> mark = first;
     for (; mark && !is_reached(first, *mark); mark = read(&first)) {
+      if (ends_step(first, *mark)) {
+        rest_ = *mark;
+        return Done{fmt::format("{} messages are left to drop.", left_by(*mark)), missing_};
+      }
       if (tried != *mark || call_.host().now() >= again) {
         if (const auto begun = attempt(*mark); !begun) {
           return fail(begun.error());
         }
+        pause = next_pause(pause, tried != *mark);
         tried = *mark;
-        again = call_.host().now() + kAttemptTime;
+        again = call_.host().now() + pause;
       }
       if (!call_.visits().pause(until_)) {
-        return unconfirmed();
+        return left_by(*mark) < left_by(first) ? unfinished(*mark) : unconfirmed();
       }
     }
     return mark ? done() : unconfirmed();
+  }
+
+  [[nodiscard]] Duration next_pause(Duration last, bool has_changed) const {
+    return act_ == Act::kClearQueue && has_changed ? kFirstClearingPause
+                                                   : std::min(2 * last, kAttemptTime);
   }
 
   Outcome<void> attempt(const Mark& mark) {
@@ -160,6 +232,13 @@ class SessionChange {
         "The queue is cleared. Messages in flight stay.", "The subscription is removed."};
     return Done{kMessages.at(static_cast<std::size_t>(act_)), missing_};
   }
+  [[nodiscard]] static Outcome<Done> unfinished(const Mark& mark) {
+    return problem(
+        kUnconfirmed,
+        fmt::format("{} messages are left to drop. Repeat the request, or clear in steps "
+                    "with cursor=start.",
+                    left_by(mark)));
+  }
   [[nodiscard]] Outcome<Done> unconfirmed() const {
     return problem(kUnconfirmed, "The change is not stored on a majority yet. Repeat the request." +
                                      sentences_about(missing_));
@@ -173,9 +252,15 @@ class SessionChange {
   const Instant until_;
   ShardReader shards_{call_};
   std::vector<Missing> missing_;
+  std::optional<Instant> step_ends_;  // Only a clearing in steps has these two.
+  std::optional<Mark> rest_;
 };
 
 }  // namespace
+
+Outcome<Clearing> clear_queue(const Call& call, const std::string& client_id) {
+  return SessionChange(call, Act::kClearQueue, client_id).clear();
+}
 
 Outcome<Done> change_session(const Call& call, front::Steering::Act act,
                              const std::string& client_id) {

@@ -10,6 +10,17 @@
 
 namespace godwit::admin {
 
+struct Clearing {
+  std::string message;
+  std::uint64_t left = 0;           // So many messages have yet to be dropped.
+  std::optional<std::string> next;  // This is the cursor of the next step.
+  std::vector<Missing> missing;
+};
+GODWIT_FIELDS(Clearing, message, left, next, missing);
+
+// With the argument `cursor`, this takes one step. Without it, only an empty queue is a success.
+[[nodiscard]] Outcome<Clearing> clear_queue(const Call& call, const std::string& client_id);
+
 // The call has the argument `filter` for kUnsubscribe.
 [[nodiscard]] Outcome<Done> change_session(const Call& call, front::Steering::Act act,
                                            const std::string& client_id);

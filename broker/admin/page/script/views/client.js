@@ -68,6 +68,21 @@ const client_cards = ({connection, session, login, will, last_closed, last_refus
   closing_card('Last refusal', last_refused),
 ];
 
+/**
+ * Clears in as many requests as it takes.
+ * @type {(id: string, proceed: Proceed) => Promise<Api.Done>}
+ */
+async function clear_queue(id, proceed) {
+  const path = about('sessions', id, '/queue');
+  for (let cursor = 'start'; ;) {
+    /** @type {Api.Done & {next: string | null}} */
+    const step = await api('DELETE', `${path}${path.includes('?') ? '&' : '?'}cursor=${cursor}`);
+    if (!step.next) return step;
+    proceed(step.message);
+    cursor = step.next;
+  }
+}
+
 /** @type {(id: string, client: Api.Client | null) => Child} */
 const client_acts = (id, client) => [
   el('a', {class: 'button', href: with_query('#/explain', {client_id: id})}, 'Explain'),
@@ -76,10 +91,12 @@ const client_acts = (id, client) => [
     [code(id), ' loses its connection, and its will is published. It may come back.'],
     () => api('POST', about('clients', id, '/disconnect'))),
   client?.session && [
-    guarded_button('Clear queue',
-      ['The messages that wait for ', code(id), ' are dropped, also acknowledged ones. Those in ',
-        'flight stay.'],
-      () => api('DELETE', about('sessions', id, '/queue'))),
+    dialog_button('Clear queue', 'steer', {
+      text: ['The messages that wait for ', code(id), ' are dropped, also acknowledged ones. ',
+        'Those in flight stay.'],
+      is_destructive: true,
+      submit: (_, proceed) => clear_queue(id, proceed),
+    }),
     guarded_button('End session',
       [code(id), ' loses its connection, its subscriptions and its queue.'],
       () => api('DELETE', about('sessions', id))),
