@@ -284,6 +284,9 @@ service:
     annotations: {}
     # The address that its load balancer is asked for.
     loadBalancerIP: ""
+    # `None` is for providers that make no load balancer with `ClientIP`, [as on AWS](#coap-and-amqp).
+    # @schema {enum: [ClientIP, None]}
+    sessionAffinity: ClientIP
   perPod:
     # Gives each pod a Service of its name and of the same type, for `cluster.client_address`.
     enabled: false

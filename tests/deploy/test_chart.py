@@ -300,6 +300,16 @@ class CoapAndAmqp(unittest.TestCase):
                              ["*:5684", "/psk-coaps/keys"])
             self.assertEqual({"/psk-coaps", "/tls"} & set(below(nodes, "mountPath")), {"/psk-coaps"})
 
+    def test_the_affinity_of_coap_is_a_value(self):
+        def affinity(values):
+            spec = helm.render(f"{{listeners: {{coap: {{enabled: true}}}}, service: {{coap: {values}}}}}").find("Service", "godwit-coap")["spec"]
+            return spec["sessionAffinity"], "sessionAffinityConfig" in spec
+
+        self.assertEqual(affinity("{sessionAffinity: None}"), ("None", False))
+        for reused in ("null", "{sessionAffinity: null}"):
+            self.assertEqual(affinity(reused), ("ClientIP", True))
+        self.assertRaisesRegex(helm.Refused, "sessionAffinity", affinity, "{sessionAffinity: Cookie}")
+
     def test_coap_alone_and_with_reused_values_leaves_no_service_without_ports(self):
         manifest = helm.render("{listeners: {mqtt: {enabled: false}, coap: {enabled: true, port: null}},"
                                " service: {coap: null, perPod: {enabled: true}}}")

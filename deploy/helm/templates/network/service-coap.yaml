@@ -7,9 +7,13 @@ kind: Service
     "name" (include "godwit.name" (list . "coap"))
     "annotations" ($own.annotations | default .Values.service.annotations)) }}
 spec:
+  {{- if eq ($own.sessionAffinity | default "ClientIP") "ClientIP" }}
   # Only one node knows a device's DTLS session and observations. A day is the longest timeout.
   sessionAffinity: ClientIP
   sessionAffinityConfig: {clientIP: {timeoutSeconds: 86400}}
+  {{- else }}
+  sessionAffinity: None
+  {{- end }}
   selector: {{- include "godwit.clientSelector" . | trim | nindent 4 }}
   {{- if and $own.loadBalancerIP (eq .Values.service.type "LoadBalancer") }}
   loadBalancerIP: {{ quote $own.loadBalancerIP }}
