@@ -34,7 +34,7 @@ constexpr std::array kGatewayRows = {
         .name = "coap.dtls_resumption_seconds",
         .type = OptionType::kInteger,
         .min = 0,
-        .max = 604'800,
+        .max = 86'400,
         .help = "For so long after a full handshake, a device may resume its DTLS session from any "
                 "address and port. 0 turns that off.",
         .field = OPTION_FIELD(config.coap.dtls_resumption_seconds),
