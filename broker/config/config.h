@@ -108,7 +108,10 @@ struct AmqpConfig {
   std::uint32_t idle_timeout_seconds = 60;
   std::uint32_t session_expiry_seconds = 604'800;
   std::size_t memory_bytes_max = std::size_t{512} << 20U;  // This limit is the child's.
-  std::string rejected_topic;  // Empty: a rejected message is counted and dropped.
+  std::string rejected_topic;        // Empty: a rejected message is counted and dropped.
+  std::uint32_t queues_max = 1'000;  // This limit is per connection.
+  bool senders_create_queues = true;
+  bool release_refused = true;
 };
 
 // The settings that all TLS listeners share.

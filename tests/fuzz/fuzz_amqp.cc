@@ -182,7 +182,7 @@ class Stage final : private Port {
 
   void open_mqtt(MqttId id) override {
     const bool is_new = answers_.try_emplace(id).second;
-    CHECK(is_new && answers_.size() <= 2 * settings_.links_max + 1);
+    CHECK(is_new && answers_.size() <= 2 * settings_.links_max + 2);
   }
   void pause_mqtt(MqttId id, bool /*is_paused*/) override { CHECK(answers_.contains(id)); }
   [[nodiscard]] std::uint32_t rules_version() const override { return rules_version_; }

@@ -113,6 +113,29 @@ constexpr std::array kGatewayRows = {
         .refuse = &refuse_rejected_topic,
         .field = OPTION_FIELD(config.amqp.rejected_topic),
     },
+    Option{
+        .name = "amqp.queues_max",
+        .type = OptionType::kInteger,
+        .min = 0,
+        .max = 65'535,
+        .help = "Queues and shared durable subscriptions that one AMQP connection may create.",
+        .field = OPTION_FIELD(config.amqp.queues_max),
+    },
+    Option{
+        .name = "amqp.senders_create_queues",
+        .type = OptionType::kBoolean,
+        .help = "A message for a queue is accepted only once the queue exists, for which its "
+                "sender needs the right to subscribe. With false it is published at once, and a "
+                "queue gets it only if a receiver has created one.",
+        .field = OPTION_FIELD(config.amqp.senders_create_queues),
+    },
+    Option{
+        .name = "amqp.release_refused",
+        .type = OptionType::kBoolean,
+        .help = "A message that is refused for a quota or an outage gets the outcome `released`. "
+                "With false it gets `rejected`, the only outcome that go-amqp's `Send` reports.",
+        .field = OPTION_FIELD(config.amqp.release_refused),
+    },
 };
 
 }  // namespace

@@ -1,6 +1,7 @@
 #include "broker/front/fanout/subscriptions.h"
 
 #include <string>
+#include <utility>
 
 #include "base/check.h"
 #include "broker/front/common/mutant.h"
@@ -181,7 +182,9 @@ bool Subscriptions::add_shared(SessionSlot& slot, const mqtt::FilterRequest& req
   if (is_new) {
     number = shared_->join(slot, request.filter, keeps);
     session.shares.subscribe(request.filter.text(), number);
-    link_->tell_nodes(session.key.tenant, request.filter.text(), mqtt::Qos::kAtMostOnce, true);
+    if (!session.shares.at(number).is_barred) {
+      link_->tell_nodes(session.key.tenant, request.filter.text(), mqtt::Qos::kAtMostOnce, true);
+    }
     probe_->subscription_bytes_changed(shared_cost(request.filter));
   }
   session::Share& share = session.shares.at(number);
@@ -298,6 +301,7 @@ void Subscriptions::authorize_shared(SessionSlot& slot, mqtt::TopicFilter filter
                                      std::uint16_t number) {
   const auto allowed = policy_->authorize_filter(slot.session.subject(), filter);
   const bool is_barred = allowed == access::FilterAccess::kNone ||
+                         SharedSubscriptions::is_keeper(slot) ||
                          (allowed == access::FilterAccess::kSome && link_->is_clustered());
   const session::Share& share = slot.session.shares.at(number);
   const bool has_changed = share.is_barred != is_barred;
@@ -333,8 +337,9 @@ void Subscriptions::tell_barred(SessionSlot& slot, mqtt::TopicFilter filter,
 
 void Subscriptions::was_barred(SessionSlot& slot, mqtt::TopicFilter filter) {
   session::Share& share = slot.session.shares.at(slot.session.shares.number_of(filter.text()));
-  share.is_barred = true;
-  link_->tell_nodes(slot.session.key.tenant, filter.text(), mqtt::Qos::kAtMostOnce, false);
+  if (!std::exchange(share.is_barred, true)) {
+    link_->tell_nodes(slot.session.key.tenant, filter.text(), mqtt::Qos::kAtMostOnce, false);
+  }
 }
 
 // A subscription that the rules no longer allow stays: the same rules refuse each delivery.

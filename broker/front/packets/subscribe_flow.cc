@@ -205,6 +205,7 @@ void SubscribeFlow::note_group(const SessionSlot& slot, const mqtt::FilterReques
     subscribed.to_commit.back().options.group = {records::GroupId(group),
                                                  GroupStorage::shard_of(group, needs_.settings),
                                                  needs_.settings.share_strategy};
+    subscribed.to_commit.back().options.is_barred = SharedSubscriptions::is_keeper(slot);
   } else if (request.options.qos != mqtt::Qos::kAtMostOnce) {
     subscribed.reply.stored_groups.push_back(group);
   }

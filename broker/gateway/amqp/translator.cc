@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/gateway/amqp/links/lookup_link.h"
 #include "broker/gateway/amqp/links/receiver_link.h"
 #include "broker/gateway/amqp/links/sender_link.h"
 
@@ -56,7 +57,7 @@ bool Translator::wants_input() const {
 std::size_t Translator::memory_bytes() const {
   // The buffer of an unfinished message doubles as it grows.
   return context_.held_bytes + 2 * context_.unfinished_bytes + engine_.output().size() +
-         input_.capacity();
+         input_.capacity() + keepers_.memory_bytes();
 }
 
 void Translator::advance(Instant now, ByteView bytes) {
@@ -194,7 +195,7 @@ void Translator::log_in(Sasl::Claim claim) {
   if (const auto checked = client::check(client_settings(context_, context_.client_id)); !checked) {
     return end(Refusal{Reason::kLoginFailed, checked.error().text});
   }
-  publisher_.emplace(context_);
+  publisher_.emplace(context_, keepers_);
   state_ = State::kLoggingIn;
 }
 
@@ -217,6 +218,7 @@ void Translator::watch_login() {
       gate_.end_sasl();
     }
   }
+  keepers_.advance();
   publisher_->advance();
 }
 
@@ -251,16 +253,20 @@ Verdict Translator::open() {
 }
 
 void Translator::attach(pn_link_t* link, const Value& performative) {
-  const auto request = read_attach(performative, context_.settings.codec);
+  const auto request = read_attach(performative, container_of(context_), context_.settings.codec);
   if (!request) {
     refuse_link(link, request.error(), context_.counters);
   } else if (links_.size() >= context_.settings.links_max) {
     refuse_link(link, {Reason::kTooManyLinks, "the connection has reached amqp.links_max"},
                 context_.counters);
+  } else if (request->kind == LinkKind::kLookup) {
+    links_.push_back(
+        std::make_unique<LookupLink>(context_, *publisher_, keepers_, link, request->kept.name));
   } else if (pn_link_is_sender(link)) {
-    links_.push_back(std::make_unique<ReceiverLink>(context_, *publisher_, link, *request));
+    links_.push_back(
+        std::make_unique<ReceiverLink>(context_, *publisher_, keepers_, link, *request));
   } else {
-    links_.push_back(std::make_unique<SenderLink>(context_, *publisher_, link, request->address));
+    links_.push_back(std::make_unique<SenderLink>(context_, *publisher_, link, *request));
   }
 }
 

@@ -51,6 +51,7 @@ class Translator {
   Context context_;
   Gate gate_;
   std::optional<Sasl> sasl_;
+  Keepers keepers_{context_};
   std::optional<Publisher> publisher_;
   std::vector<std::unique_ptr<Link>> links_;
   Bytes input_;

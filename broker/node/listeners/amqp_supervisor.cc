@@ -19,7 +19,10 @@ child::Options child_options(const config::Config& config) {
                          .session_expiry_seconds = config.amqp.session_expiry_seconds,
                          .rejected_topic = config.amqp.rejected_topic,
                          .codec = config.limits.session.codec,
-                         .client_id_bytes_max = config.limits.session.client_id_bytes_max},
+                         .client_id_bytes_max = config.limits.session.client_id_bytes_max,
+                         .queues_max = config.amqp.queues_max,
+                         .senders_create_queues = config.amqp.senders_create_queues,
+                         .release_refused = config.amqp.release_refused},
           .memory_bytes_max = config.amqp.memory_bytes_max};
 }
 
@@ -35,7 +38,7 @@ void AmqpSupervisor::add_relay(gateway::GatewaySettings& gateways) {
   };
   const config::AmqpConfig& options = needs_.config.amqp;
   // The translator keeps this many MQTT connections open, and as many may be closing.
-  const std::size_t open_max = 2 * std::size_t{options.links_max} + 1;
+  const std::size_t open_max = 2 * std::size_t{options.links_max} + 2;
   gateways.makers[gateway::GatewayId::kAmqp] =
       relay::relay_with({.home = amqp_thread(needs_.config),
                          .peers_max = options.connections_max,

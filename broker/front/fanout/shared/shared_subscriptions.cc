@@ -16,10 +16,15 @@ std::uint64_t SharedSubscriptions::group_of(TenantId tenant, mqtt::TopicFilter f
   return session::hash_of(settings.shards.placement_key, tenant, filter.text());
 }
 
+bool SharedSubscriptions::is_keeper(const SessionSlot& slot) {
+  return slot.session.key.client_id.view().starts_with("$amqp/$kept/");
+}
+
 std::uint16_t SharedSubscriptions::join(SessionSlot& slot, mqtt::TopicFilter filter, bool keeps) {
   session::Session& session = slot.session;
   const std::uint64_t group = group_of(session.key.tenant, filter, *settings_);
   const std::uint16_t share = session.shares.add(group);
+  session.shares.at(share).is_barred = is_keeper(slot);
   mailroom_->control(home(group), ShareUpdate{.kind = Kind::kJoin,
                                               .group = group,
                                               .member = ledger_->member(slot, share),

@@ -45,6 +45,8 @@ class SharedSubscriptions {
   void connected(SessionSlot& slot);
   // Lets groups give a stalled member messages again, once its write buffer is half empty.
   void written(SessionSlot& slot);
+  // A keeper of the AMQP gateway only keeps its groups alive, so it is always barred (ADR 0068).
+  [[nodiscard]] static bool is_keeper(const SessionSlot& slot);
   // Applies the current access rules for the client and the group's topics. If `is_barred` is true,
   // the session stays a member but gets no messages.
   void authorize(SessionSlot& slot, std::uint16_t share, bool all_topics_allowed, bool is_barred);

@@ -37,6 +37,8 @@ enum class Reason : std::uint8_t {
   kStolen,
   kUnavailable,
   kEndedByBroker,
+  kTooManyQueues,
+  kNotFound,
 };
 
 struct ReasonRow {
@@ -64,8 +66,10 @@ inline constexpr std::array kReasons = {
     ReasonRow{"stolen", "amqp:link:stolen"},
     ReasonRow{"unavailable", "amqp:internal-error"},
     ReasonRow{"ended_by_broker", "amqp:connection:forced"},
+    ReasonRow{"too_many_queues", "amqp:resource-limit-exceeded"},
+    ReasonRow{"not_found", "amqp:not-found"},
 };
-static_assert(kReasons.size() == static_cast<std::size_t>(Reason::kEndedByBroker) + 1);
+static_assert(kReasons.size() == static_cast<std::size_t>(Reason::kNotFound) + 1);
 
 // All connections of a process add to one Counters. The host may read and zero it between calls.
 struct Counters {

@@ -9,7 +9,7 @@
 namespace godwit::amqp {
 
 // An AMQP connection numbers its MQTT connections from 1, and uses no number twice. At most
-// 2 * Settings::links_max + 1 are open at a time.
+// 2 * Settings::links_max + 2 are open at a time.
 enum class MqttId : std::uint32_t {};
 
 // Each Connection has a Port of its own. No function may call the Connection.

@@ -18,6 +18,9 @@ struct Settings {
   std::string rejected_topic;  // It is a valid topic name, or empty to drop rejected messages.
   mqtt::CodecLimits codec;     // These are the node's limits. The packet size bounds a message.
   std::size_t client_id_bytes_max = 256;  // A longer id of a durable link is hashed.
+  std::uint32_t queues_max = 1'000;       // A connection may create this many keepers.
+  bool senders_create_queues = true;
+  bool release_refused = true;
 };
 
 struct Limits {
@@ -54,6 +57,14 @@ struct Limits {
   // These limits belong to the detour by which it does so (links/subscription.h).
   static constexpr Duration kDetourStep = std::chrono::milliseconds(100);
   static constexpr std::uint32_t kDetourExpirySeconds = 10;
+  // These limits belong to the visits of keepers (links/keepers.h).
+  static constexpr Duration kVisit = std::chrono::seconds(15);
+  static constexpr Duration kVisitPause = std::chrono::milliseconds(20);
+  static constexpr std::uint32_t kVisitPauseDoublings = 7;
+  static constexpr Duration kRenewal = std::chrono::minutes(10);
+  static constexpr Duration kRefusalStands = std::chrono::seconds(1);
+  static constexpr Duration kRenewalRetry = std::chrono::seconds(30);
+  static constexpr std::size_t kKnownQueues = 1'024;  // One for each link adds to these.
   // A drain waits this long for messages that are on their way from the broker.
   static constexpr Duration kDrain = std::chrono::milliseconds(100);
   // A link or connection that ends waits this long for the broker to finish what it has begun.

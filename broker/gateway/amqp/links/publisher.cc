@@ -7,16 +7,19 @@
 
 namespace godwit::amqp {
 
-Publisher::Publisher(Context& context)
-    : context_(context), uplink_(context, client_settings(context, context.client_id)) {
+Publisher::Publisher(Context& context, Keepers& keepers)
+    : context_(context),
+      keepers_(keepers),
+      uplink_(context, client_settings(context, context.client_id)) {
   uplink_.on_published = [this](mqtt::PacketId id, mqtt::ReasonCode code) { published(id, code); };
 }
 
-void Publisher::publish(Message message, const void* owner, Done done) {
+void Publisher::publish(Message message, const void* owner, Done done, const KeptGroup& queue) {
   Ticket ticket{owner, std::move(done)};
-  if (has_waiting() || !try_publish(message, ticket)) {
-    waiting_bytes_ += message.memory_bytes();
-    waiting_.push_back({std::move(message), std::move(ticket)});
+  if (has_waiting() || !try_publish(message, ticket, queue)) {
+    Waiting waiting{std::move(message), std::move(ticket), queue};
+    waiting_bytes_ += waiting.memory_bytes();
+    waiting_.push_back(std::move(waiting));
   }
 }
 
@@ -31,12 +34,23 @@ void Publisher::forget(const void* owner) {
 }
 
 void Publisher::advance() {
-  while (has_waiting() && try_publish(waiting_.front().message, waiting_.front().ticket)) {
-    waiting_bytes_ -= waiting_.pop_front().message.memory_bytes();
+  while (has_waiting() &&
+         try_publish(waiting_.front().message, waiting_.front().ticket, waiting_.front().queue)) {
+    waiting_bytes_ -= waiting_.pop_front().memory_bytes();
   }
 }
 
-bool Publisher::try_publish(const Message& message, Ticket& ticket) {
+bool Publisher::try_publish(const Message& message, Ticket& ticket, const KeptGroup& queue) {
+  if (!queue.name.empty() && context_.settings.senders_create_queues) {
+    const auto is_kept = keepers_.ensure(queue);
+    if (!is_kept) {
+      ticket.done(fail(is_kept.error()));
+      return true;
+    }
+    if (!*is_kept) {
+      return false;
+    }
+  }
   const auto id = uplink_.client().publish(
       {.topic = mqtt::TopicName::from_checked(message.topic),
        .payload = message.payload,

@@ -7,6 +7,7 @@
 #include <functional>
 
 #include "base/containers/fifo.h"
+#include "broker/gateway/amqp/links/keepers.h"
 #include "broker/gateway/amqp/links/uplink.h"
 #include "broker/gateway/amqp/wire/message.h"
 
@@ -16,10 +17,11 @@ class Publisher {
  public:
   using Done = std::function<void(const Verdict&)>;
 
-  explicit Publisher(Context& context);
+  Publisher(Context& context, Keepers& keepers);
 
   // Calls `done` once, perhaps at once: after the PUBACK, or at QoS 0 when the message is written.
-  void publish(Message message, const void* owner, Done done);
+  // A message for a queue, and those behind it, wait until that queue is kept.
+  void publish(Message message, const void* owner, Done done, const KeptGroup& queue = {});
   // Drops the calls for this owner. Its messages are still published.
   void forget(const void* owner);
   void advance();
@@ -37,12 +39,18 @@ class Publisher {
   struct Waiting {
     Message message;
     Ticket ticket;
+    KeptGroup queue;
+
+    [[nodiscard]] std::size_t memory_bytes() const {
+      return message.memory_bytes() + queue.name.size() + queue.filter.size();
+    }
   };
 
-  bool try_publish(const Message& message, Ticket& ticket);
+  bool try_publish(const Message& message, Ticket& ticket, const KeptGroup& queue);
   void published(mqtt::PacketId id, mqtt::ReasonCode code);
 
   Context& context_;
+  Keepers& keepers_;
   Uplink uplink_;
   Fifo<Waiting> waiting_;
   std::size_t waiting_bytes_ = 0;

@@ -43,8 +43,8 @@ Message rejected_copy(const Message& message, const Settings& settings) {
 
 }  // namespace
 
-ReceiverLink::ReceiverLink(Context& context, Publisher& publisher, pn_link_t* link,
-                           const LinkRequest& request)
+ReceiverLink::ReceiverLink(Context& context, Publisher& publisher, Keepers& keepers,
+                           pn_link_t* link, const LinkRequest& request)
     : Link(context, publisher, link),
       subscription_(context, request, pn_link_name(link)),
       accepts_by_default_(request.accepts_by_default) {
@@ -52,6 +52,10 @@ ReceiverLink::ReceiverLink(Context& context, Publisher& publisher, pn_link_t* li
     take(member, publish);
   };
   subscription_.on_gone = [this](const Member& member) { forget(member); };
+  if (request.kind != LinkKind::kPlain) {
+    keeping_ =
+        std::make_unique<Keeping>(context, keepers, subscription_, request, pn_link_name(link));
+  }
 }
 
 // Proton's count is negative if the client has taken back credit that was already used.
@@ -59,7 +63,32 @@ std::size_t ReceiverLink::credit() const {
   return static_cast<std::size_t>(std::max(pn_link_credit(link_), 0));
 }
 
+bool ReceiverLink::has_passed(const Result<bool, Refusal>& step) {
+  if (!step) {
+    end_with(step.error());
+  }
+  return step.value_or(false);
+}
+
+// Beside a keeper, the link joins only with its first credit. A member that joined before would
+// take the oldest message, and give it back to the end of the queue when it makes room for more.
+bool ReceiverLink::may_join() {
+  if (!has_passed(keeping_->advance())) {
+    return false;
+  }
+  if (subscription_.has_joined() || credit() > 0 || !keeping_->has_keeper()) {
+    return true;
+  }
+  if (!std::exchange(is_attached_, true)) {
+    answer_attach();
+  }
+  return false;
+}
+
 void ReceiverLink::serve() {
+  if (keeping_ && !may_join()) {
+    return;
+  }
   if (subscription_.is_shared() && subscription_.is_durable()) {
     fit_durable_member();
   } else if (!subscription_.has_joined()) {
@@ -97,9 +126,11 @@ bool ReceiverLink::wind_up() {
   if (rejecting_ > 0) {
     return false;
   }
-  const bool ends_session = subscription_.is_durable()
-                                ? (pn_link_state(link_) & PN_REMOTE_CLOSED) != 0
-                                : subscription_.is_on_detour();
+  const bool is_closed = (pn_link_state(link_) & PN_REMOTE_CLOSED) != 0;
+  if (keeping_ && !failure() && !has_passed(keeping_->leave(is_closed))) {
+    return failure().has_value();
+  }
+  const bool ends_session = subscription_.is_durable() ? is_closed : subscription_.is_on_detour();
   if (failure() || !ends_session) {
     return true;
   }
@@ -108,6 +139,13 @@ bool ReceiverLink::wind_up() {
     end_with(is_gone.error());
   }
   return is_gone.value_or(true);
+}
+
+void ReceiverLink::close_uplinks() {
+  subscription_.close();
+  if (keeping_) {
+    keeping_->close();
+  }
 }
 
 void ReceiverLink::take(Member& member, const mqtt::Publish& publish) {

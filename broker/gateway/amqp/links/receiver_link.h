@@ -9,7 +9,9 @@
 #include <cstddef>
 #include <cstdint>
 #include <list>
+#include <memory>
 
+#include "broker/gateway/amqp/links/keeping.h"
 #include "broker/gateway/amqp/links/link.h"
 #include "broker/gateway/amqp/links/subscription.h"
 
@@ -17,7 +19,8 @@ namespace godwit::amqp {
 
 class ReceiverLink final : public Link {
  public:
-  ReceiverLink(Context& context, Publisher& publisher, pn_link_t* link, const LinkRequest& request);
+  ReceiverLink(Context& context, Publisher& publisher, Keepers& keepers, pn_link_t* link,
+               const LinkRequest& request);
   ~ReceiverLink() override { context_.held_bytes -= reported_bytes_; }
 
   Verdict delivery_changed(pn_delivery_t* delivery) override;
@@ -35,8 +38,11 @@ class ReceiverLink final : public Link {
 
   void serve() override;
   bool wind_up() override;
-  void close_uplinks() override { subscription_.close(); }
+  void close_uplinks() override;
 
+  // Returns true if a step of `keeping_` is done. A refusal ends the link.
+  bool has_passed(const Result<bool, Refusal>& step);
+  [[nodiscard]] bool may_join();
   void take(Member& member, const mqtt::Publish& publish);
   void forget(const Member& member);
   void wake_delayed();
@@ -58,6 +64,7 @@ class ReceiverLink final : public Link {
   }
 
   Subscription subscription_;
+  std::unique_ptr<Keeping> keeping_;  // It is null unless the link's group has a keeper.
   const bool accepts_by_default_;
   bool is_attached_ = false;
   // Under these rules, whatever the broker has sent to the link is allowed.

@@ -8,8 +8,12 @@
 
 namespace godwit::amqp {
 
-SenderLink::SenderLink(Context& context, Publisher& publisher, pn_link_t* link, std::string topic)
-    : Link(context, publisher, link), topic_(std::move(topic)) {
+SenderLink::SenderLink(Context& context, Publisher& publisher, pn_link_t* link,
+                       const LinkRequest& request)
+    : Link(context, publisher, link),
+      topic_(request.address),
+      queue_(request.kept),
+      releases_(request.takes_released && context.settings.release_refused) {
   ++context_.senders;
   answer_attach();
 }
@@ -53,6 +57,9 @@ Verdict SenderLink::delivery_changed(pn_delivery_t* delivery) {
     if (failure()) {
       set_condition(pn_disposition_condition(pn_delivery_local(delivery)), *failure());
     }
+  } else if (!is_aborted && !releases_) {
+    set_condition(pn_disposition_condition(pn_delivery_local(delivery)),
+                  failure().value_or(Refusal{Reason::kUnavailable, "the link ends"}));
   }
   if (is_aborted || is_leaving()) {
     discard_transfer(delivery);
@@ -98,9 +105,23 @@ void SenderLink::publish(pn_delivery_t* delivery) {
   if (!message) {
     return answer(delivery, fail(std::move(message.error())));
   }
-  message->qos = pn_delivery_settled(delivery) ? mqtt::Qos::kAtMostOnce : mqtt::Qos::kAtLeastOnce;
-  publisher_.publish(std::move(*message), link_,
-                     [this, delivery](const Verdict& verdict) { answer(delivery, verdict); });
+  if (!topic_.empty()) {
+    return submit(delivery, std::move(*message), queue_);
+  }
+  auto queue = queue_of(message->topic, message->asks_for_queue, context_.settings.codec);
+  if (!queue) {
+    return answer(delivery, fail(std::move(queue.error())));
+  }
+  submit(delivery, std::move(*message), *queue);
+}
+
+void SenderLink::submit(pn_delivery_t* delivery, Message message, const KeptGroup& queue) {
+  // No queue would keep a message of QoS 0.
+  message.qos = pn_delivery_settled(delivery) && queue.name.empty() ? mqtt::Qos::kAtMostOnce
+                                                                    : mqtt::Qos::kAtLeastOnce;
+  publisher_.publish(
+      std::move(message), link_,
+      [this, delivery](const Verdict& verdict) { answer(delivery, verdict); }, queue);
 }
 
 void SenderLink::answer(pn_delivery_t* delivery, const Verdict& verdict) {
@@ -114,7 +135,7 @@ void SenderLink::answer(pn_delivery_t* delivery, const Verdict& verdict) {
     ++context_.counters[reason];
     const bool may_pass = reason == Reason::kQuotaExceeded || reason == Reason::kUnavailable;
     set_condition(pn_disposition_condition(pn_delivery_local(delivery)), verdict.error());
-    pn_delivery_update(delivery, may_pass ? PN_RELEASED : PN_REJECTED);
+    pn_delivery_update(delivery, may_pass && releases_ ? PN_RELEASED : PN_REJECTED);
   }
   pn_delivery_settle(delivery);
 }

@@ -11,8 +11,8 @@ namespace godwit::amqp {
 
 class SenderLink final : public Link {
  public:
-  // With an empty topic, each message names its own.
-  SenderLink(Context& context, Publisher& publisher, pn_link_t* link, std::string topic);
+  // With an empty address, each message names its own.
+  SenderLink(Context& context, Publisher& publisher, pn_link_t* link, const LinkRequest& request);
   ~SenderLink() override;
 
   Verdict delivery_changed(pn_delivery_t* delivery) override;
@@ -24,9 +24,12 @@ class SenderLink final : public Link {
   void read_part(pn_delivery_t* delivery);
   void drop_parts();
   void publish(pn_delivery_t* delivery);
+  void submit(pn_delivery_t* delivery, Message message, const KeptGroup& queue);
   void answer(pn_delivery_t* delivery, const Verdict& verdict);
 
   const std::string topic_;
+  const KeptGroup queue_;
+  const bool releases_;  // Otherwise every refused message is rejected.
   Bytes parts_;
   std::size_t credit_ = 0;  // A client can raise Proton's count by a `flow`, but not this one.
   std::size_t unanswered_ = 0;

@@ -1,53 +1,26 @@
 #include "broker/gateway/amqp/links/subscription.h"
 
-#include <proton/connection.h>
-
-#include "base/encoding/big_endian.h"
-#include "base/encoding/hex.h"
-#include "base/encoding/percent.h"
-#include "base/encoding/siphash.h"
+#include "base/check.h"
+#include "broker/gateway/amqp/links/stored_session.h"
 
 namespace godwit::amqp {
-namespace {
-
-// Stored sessions have these ids, so neither the form nor the keys may change.
-std::string durable_id_of(const Context& context, std::string_view link_name,
-                          std::string_view address) {
-  const char* container = pn_connection_remote_container(context.engine.connection());
-  const std::string user = context.proven_user.empty() ? context.credentials.user_name.value_or("")
-                                                       : context.proven_user;
-  std::string id = std::string(kClientPrefix) + percent_encoded(user) + "/" +
-                   percent_encoded(container == nullptr ? "" : container) + "/" +
-                   percent_encoded(link_name);
-  if (!address.empty()) {
-    id.append("/").append(percent_encoded(address));
-  }
-  const std::size_t bytes_max =
-      std::min<std::size_t>(context.settings.client_id_bytes_max, UINT16_MAX);
-  if (id.size() <= bytes_max) {
-    return id;
-  }
-  Bytes hash;
-  put_big_endian(hash, siphash({.k0 = 1}, as_bytes(id)), 8);
-  put_big_endian(hash, siphash({.k0 = 2}, as_bytes(id)), 8);
-  const std::string tail = "=" + to_hex(hash);
-  id.resize(std::max(bytes_max, kClientPrefix.size() + tail.size()) - tail.size());
-  return id + tail;
-}
-
-}  // namespace
 
 Subscription::Subscription(Context& context, const LinkRequest& request, std::string_view link_name)
     : context_(context),
       address_(request.address),
-      filter_(mqtt::TopicFilter::from_checked(address_)),
-      is_durable_(request.is_durable) {
+      filter_(mqtt::TopicFilter::from_checked(address_)) {
   if (request.is_durable) {
-    // A filter that no identifier can describe has a session of its own. So a link with another
-    // address never takes, and drops, the messages of a group.
-    identifier_ = is_shared() ? 0 : wildcards_of(address_);
-    kept_id_ = durable_id_of(context, link_name, identifier_ == 0 ? filter_.text() : "");
+    make_durable(request.address, link_name);
   }
+}
+
+void Subscription::make_durable(std::string_view address, std::string_view link_name) {
+  CHECK(!has_joined());
+  address_ = address;
+  filter_ = mqtt::TopicFilter::from_checked(address_);
+  is_durable_ = true;
+  identifier_ = identifier_of(address_);
+  kept_id_ = durable_id_of(context_, link_name, address_);
 }
 
 bool Subscription::can_rejoin() const {

@@ -42,6 +42,8 @@ class Subscription {
  public:
   Subscription(Context& context, const LinkRequest& request, std::string_view link_name);
 
+  // Gives the link a session of its own, with this filter. It must not have joined.
+  void make_durable(std::string_view address, std::string_view link_name);
   // Makes a new connection, which takes the place of the current one.
   void join(std::size_t window);
   // Does the same by the detour.
@@ -86,9 +88,9 @@ class Subscription {
   void remove(std::list<Member>::iterator member);
 
   Context& context_;
-  const std::string address_;
-  const mqtt::TopicFilter filter_;
-  const bool is_durable_;
+  std::string address_;
+  mqtt::TopicFilter filter_;
+  bool is_durable_ = false;
   Detour detour_ = Detour::kNone;
   Instant away_since_;
   Instant rejoin_at_;  // A failed login is not repeated before this time.

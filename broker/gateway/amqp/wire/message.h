@@ -23,6 +23,7 @@ struct Message {
   std::optional<std::uint32_t> expiry_seconds;
   mqtt::Qos qos = mqtt::Qos::kAtLeastOnce;
   bool retain = false;
+  bool asks_for_queue = false;  // JMS has said that `to` names a queue.
 
   [[nodiscard]] std::size_t memory_bytes() const {
     return sizeof(Message) + topic.size() + properties.size() + payload.size();
@@ -30,6 +31,7 @@ struct Message {
 };
 
 inline constexpr std::string_view kRetainAnnotation = "x-opt-retain";
+inline constexpr std::string_view kJmsDestinationAnnotation = "x-opt-jms-dest";  // 0 is a queue.
 // These user properties carry what MQTT has no field for.
 inline constexpr std::string_view kBodyName = "amqp-body";
 inline constexpr std::string_view kMessageIdName = "amqp-message-id";

@@ -185,6 +185,8 @@ class SectionReader {
         if (value.type != Type::kBoolean) {
           note("x-opt-retain must be a boolean");
         }
+      } else if (name.text() == kJmsDestinationAnnotation) {
+        message_.asks_for_queue = value.type == Type::kSigned && value.number() == 0;
       }
     }
   }

@@ -28,21 +28,24 @@ constexpr Duration kWaitMax = std::chrono::minutes(1);
 template <class Visit>
 void visit_numbers(Options& options, Visit visit) {
   // The bindings fail to compile when a new setting is missing here.
-  [[maybe_unused]] auto& [links, idle, expiry, rejected_topic, codec, id_bytes] =
-      options.translator;
+  [[maybe_unused]] auto& [links, idle, expiry, rejected_topic, codec, id_bytes, queues, creates,
+                          releases] = options.translator;
   auto& [packet_bytes, levels, properties] = codec;
   const auto visit_all = [&](auto&... numbers) { (visit(numbers), ...); };
   visit_all(options.memory_bytes_max, links, idle, expiry, id_bytes, packet_bytes, levels,
-            properties);
+            properties, queues, creates, releases);
 }
 
 std::optional<Options> parse_options(std::span<char* const> arguments) {
   Options options;
   std::size_t next = 0;
   bool is_valid = true;
-  visit_numbers(options, [&](auto& number) {
+  visit_numbers(options, [&]<class Number>(Number& number) {
     const std::string_view word = next < arguments.size() ? arguments[next++] : "";
-    is_valid = is_valid && std::from_chars(word.begin(), word.end(), number).ec == std::errc();
+    std::uint64_t value = 0;
+    is_valid = is_valid && std::from_chars(word.begin(), word.end(), value).ec == std::errc();
+    number = static_cast<Number>(value);
+    is_valid = is_valid && static_cast<std::uint64_t>(number) == value;
   });
   if (!is_valid || next + 1 != arguments.size()) {
     return std::nullopt;

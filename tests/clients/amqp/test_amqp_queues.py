@@ -1,0 +1,145 @@
+"""A link that asks for a queue gets one that keeps its messages until a worker comes."""
+
+import signal
+import unittest
+
+from guarded import ANN, BOB, RULES, GuardedTest
+from jms import TO_QUEUE, TO_TOPIC, JmsTest, browser, consumer, producer, take
+from kit.broker import table, wait_until
+
+BODIES = list(range(20))
+KEEPER = "$amqp/$kept/ann/queue/fleet%2forders"
+
+
+class OneNode(JmsTest):
+    def test_sender_and_receiver_use_the_same_address(self):
+        self.start_amqp()
+        sender = self.amqp().sender("$queue/orders")
+        self.send(sender, BODIES)
+        self.assertEqual(self.rest_of(self.amqp().receiver("$queue/orders"), sender), BODIES)
+
+    def test_later_senders_change_no_order(self):
+        for strategy in ("round_robin", "hash_topic"):
+            with self.subTest(strategy):
+                self.start_amqp(table("mqtt", shared_subscriptions=strategy))
+                for body in BODIES:
+                    client = self.amqp()
+                    self.send(producer(client, "orders", "queue"), [body])
+                    client.close()
+                self.assertEqual(take(consumer(self.amqp(), "orders", "queue"), len(BODIES)), BODIES)
+
+    def test_each_message_goes_to_one_worker(self):
+        self.start_amqp()
+        workers = [consumer(self.amqp(), "orders", "queue", credit=1) for _ in range(2)]
+        self.send(producer(self.amqp(), "orders", "queue"), BODIES)
+        for worker in workers:
+            worker.wait(lambda one=worker: one.arrived)
+        first, second = self.take_together(workers, len(BODIES))
+        self.assertCountEqual(first + second, BODIES)
+
+    def test_a_queue_outlives_its_worker_and_a_kill_of_the_node(self):
+        self.start_amqp()
+        worker = consumer(self.amqp(), "orders", "queue")
+        self.send(self.amqp().sender("orders"), BODIES)
+        worker.receive()
+        worker.detach(closed=True)
+        self.broker.signal(signal.SIGKILL)
+        self.broker.join()
+        self.broker.restart()
+        self.assertCountEqual(take(consumer(self.amqp(), "orders", "queue"), len(BODIES)), BODIES)
+
+    def test_a_producer_without_a_destination_names_it_in_each_message(self):
+        self.start_amqp()
+        sender = producer(self.amqp(), None)
+        self.send(sender, ["topic"], address="orders", annotations=TO_TOPIC)
+        self.send(sender, ["annotated"], address="orders", annotations=TO_QUEUE)
+        self.send(sender, ["prefixed"], address="$queue/jobs")
+        self.assertEqual(take(consumer(self.amqp(), "orders", "queue"), 1), ["annotated"])
+        self.assertEqual(take(consumer(self.amqp(), "jobs", "queue"), 1), ["prefixed"])
+
+    def test_a_settled_message_is_kept_too(self):
+        self.start_amqp()
+        sender = producer(self.amqp(), "orders", "queue")
+        sender.start("settled", settled=True)
+        self.send(sender, ["unsettled"])
+        self.assertEqual(take(consumer(self.amqp(), "orders", "queue"), 2), ["settled", "unsettled"])
+
+    def test_a_browser_is_refused_and_takes_nothing(self):
+        self.start_amqp()
+        for address, capabilities, group in (("$queue/a", ["queue"], "$queue/a"), ("$share/g/b", [], "$share/g/b"),
+                                             ("c", ["queue"], "$queue/c")):
+            with self.subTest(address):
+                self.amqp().receiver(group, durable="w", credit=0).detach()
+                self.send(self.amqp().sender(group[-1]), BODIES)
+                self.assertEqual(self.ended(browser, self.amqp(), address, *capabilities).name, "amqp:not-implemented")
+                self.assertCountEqual(take(self.amqp().receiver(group, durable="w"), len(BODIES)), BODIES)
+        browser(self.amqp(), "c", "topic")
+
+    def test_a_connection_creates_no_more_than_its_limit(self):
+        self.start_amqp(table("amqp", queues_max=2))
+        self.send(self.amqp().sender("$queue/old"), [0])
+        client = self.amqp()
+        sender = client.sender()
+        outcomes = [sender.send(1, address=f"$queue/{name}") for name in ("a", "b", "c", "old", "a")]
+        self.assertEqual(outcomes, ["accepted"] * 2 + ["rejected amqp:resource-limit-exceeded"] + ["accepted"] * 2)
+        self.assertIn("amqp.queues_max", self.ended(consumer, client, "d", "queue").description)
+        wait_until(lambda: self.broker.metric("godwit_amqp_refusals_total", reason="too_many_queues") == 2, "two refusals")
+
+    def test_a_broker_that_keeps_no_sessions_refuses_the_message(self):
+        self.start_amqp(table("amqp", session_expiry_seconds=0))
+        self.assertEqual(producer(self.amqp(), "orders", "queue").send(1), "rejected amqp:not-implemented")
+
+
+class Guarded(JmsTest, GuardedTest):
+    def keepers(self):
+        return [name for name in self.admin.column("client_id", "/sessions") if name.startswith("$amqp/$kept/")]
+
+    def start_with_publisher(self, config=""):
+        self.start_guarded(config)
+        self.broker.stop()
+        self.broker.write("rules", "deny user bob subscribe fleet/#\n" + RULES)
+        self.admin = type(self.admin)(self.broker.restart().http_port, self.token)
+
+    def test_a_user_who_may_not_subscribe_neither_creates_nor_reads_a_queue(self):
+        self.start_with_publisher()
+        bob = self.amqp(login=BOB)
+        self.assertEqual(producer(bob, "fleet/orders", "queue").send(1), "rejected amqp:unauthorized-access")
+        self.send(producer(self.amqp(login=ANN), "fleet/orders", "queue"), [2])
+        self.assertEqual(self.ended(consumer, bob, "fleet/orders", "queue").name, "amqp:unauthorized-access")
+        wait_until(lambda: self.keepers() == [KEEPER], "one keeper")
+
+    def test_an_option_lets_such_a_user_send_to_the_queue_of_a_worker(self):
+        self.start_with_publisher(table("amqp", senders_create_queues=False))
+        consumer(self.amqp(login=ANN), "fleet/orders", "queue").detach(closed=True)
+        self.send(producer(self.amqp(login=BOB), "fleet/orders", "queue"), BODIES)
+        self.assertEqual(take(consumer(self.amqp(login=ANN), "fleet/orders", "queue"), len(BODIES)), BODIES)
+
+    def test_a_worker_renews_its_queue_and_an_unused_one_expires(self):
+        self.start_guarded(table("amqp", session_expiry_seconds=2))
+        worker = consumer(self.amqp(login=ANN), "fleet/orders", "queue")
+        self.send(producer(self.amqp(login=ANN), "fleet/unused", "queue"), [1])
+        wait_until(lambda: self.keepers() == [KEEPER], "the end of the younger queue alone")
+        worker.detach()
+        wait_until(lambda: not self.keepers(), "the end of the other")
+
+
+class ThreeNodes(JmsTest):
+    def test_senders_at_all_nodes_fill_one_queue_in_order(self):
+        nodes = self.start_cluster()
+        for body in BODIES:
+            self.send(producer(self.amqp(nodes[body % 3]), "orders", "queue"), [body])
+        self.assertEqual(take(consumer(self.amqp(nodes[0]), "orders", "queue"), len(BODIES)), BODIES)
+
+    def test_senders_that_begin_together_lose_nothing(self):
+        nodes = self.start_cluster()
+        senders = [producer(self.amqp(nodes[body % 3]), "orders", "queue") for body in BODIES]
+        for sender, body in zip(senders, BODIES):
+            sender.delivery = sender.start(body)
+        for sender in senders:
+            sender.client.flush()
+        self.assertEqual({sender.outcome(sender.delivery) for sender in senders}, {"accepted"})
+        self.assertCountEqual(self.rest_of(consumer(self.amqp(nodes[1]), "orders", "queue"), senders[0]), BODIES)
+
+
+if __name__ == "__main__":
+    unittest.main()
