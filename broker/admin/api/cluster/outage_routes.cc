@@ -34,8 +34,8 @@ Outcome<Blocking> show_blocking(const Call& call) {
   std::ranges::set_difference(known->lost, known->excluded, std::back_inserter(blocking.shards));
   ShardNumbers order(blocking.shards.empty() ? 0U : call.host().shape().shard_count);
   std::iota(order.begin(), order.end(), std::uint16_t{0});
-  std::ranges::stable_partition(
-      order, [&](auto one) { return std::ranges::binary_search(blocking.shards, one); });
+  std::stable_partition(order.begin(), order.end(),
+                        [&](auto one) { return std::ranges::binary_search(blocking.shards, one); });
   ShardReader reader(call, false);
   Blockers all;
   const Instant until = call.host().now() + kBlockersTime;
