@@ -124,9 +124,8 @@ constexpr std::array kGatewayRows = {
     Option{
         .name = "amqp.senders_create_queues",
         .type = OptionType::kBoolean,
-        .help = "A message for a queue is accepted only once the queue exists, for which its "
-                "sender needs the right to subscribe. With false it is published at once, and a "
-                "queue gets it only if a receiver has created one.",
+        .help = "A message for a queue is accepted only once the queue exists. With false it is "
+                "published at once, and a queue gets it only if a receiver has created one.",
         .field = OPTION_FIELD(config.amqp.senders_create_queues),
     },
     Option{

@@ -42,6 +42,15 @@ bool needs_all_topics(const SessionSlot& slot, const mqtt::FilterRequest& reques
   return request.options.qos != mqtt::Qos::kAtMostOnce && slot.connection->queue_refuses;
 }
 
+// A keeper gets no messages, so the right to publish is enough for the queue of one topic.
+bool keeps_queue_of_sender(const SessionSlot& slot, mqtt::TopicFilter filter,
+                           const access::Policy& policy) {
+  return SharedSubscriptions::is_keeper(slot) && filter.is_shared() && !filter.has_wildcard() &&
+         policy.authorize(slot.session.subject(),
+                          access::Request::to_publish(mqtt::Qos::kAtLeastOnce, false),
+                          mqtt::TopicName::from_checked(filter.pattern()));
+}
+
 }  // namespace
 
 void SubscribeFlow::subscribe(Connection& connection, const mqtt::Frame& frame) {
@@ -105,9 +114,10 @@ mqtt::ReasonCode SubscribeFlow::subscribe_one(SessionSlot& slot, const mqtt::Fil
       needs_.policy.authorize_filter(slot.session.subject(), request.filter, subscribed.budget);
   const bool is_too_wide =
       allowed == access::FilterAccess::kSome && needs_all_topics(slot, request, needs_.settings);
-  if (allowed == access::FilterAccess::kNone || is_too_wide ||
-      !needs_.policy.admits(slot.session.subject(), request.filter, request.options.qos,
-                            subscribed.budget)) {
+  const bool may_read = allowed != access::FilterAccess::kNone && !is_too_wide &&
+                        needs_.policy.admits(slot.session.subject(), request.filter,
+                                             request.options.qos, subscribed.budget);
+  if (!may_read && !keeps_queue_of_sender(slot, request.filter, needs_.policy)) {
     needs_.probe.denied(DeniedAction::kSubscribe);
     return subscribed.budget.is_spent() ? ReasonCode::kQuotaExceeded : ReasonCode::kNotAuthorized;
   }

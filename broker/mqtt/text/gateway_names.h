@@ -9,6 +9,8 @@ namespace godwit::mqtt {
 inline constexpr std::string_view kHttpClientPrefix = "$http/";
 inline constexpr std::string_view kCoapClientPrefix = "$coap/";
 inline constexpr std::string_view kAmqpClientPrefix = "$amqp/";
+// Such a session keeps its groups alive, and gets no messages (docs/adr/0068-keepers-of-groups.md).
+inline constexpr std::string_view kAmqpKeeperPrefix = "$amqp/$kept/";
 
 [[nodiscard]] constexpr bool is_of_gateway(std::string_view client_id) {
   return client_id.starts_with('$') &&

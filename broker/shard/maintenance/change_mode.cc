@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "broker/mqtt/text/gateway_names.h"
 #include "broker/session/session_key.h"
 #include "broker/shard/mutant.h"
 
@@ -83,7 +84,9 @@ records::Entry first_entry(Shard& shard, const ModeChange& change, GroupSet& wan
     for (auto [filter, options] : session.shared) {
       const records::GroupId id(session::hash_of(change.placement_key, session.row.tenant, filter));
       options.group.reset();
-      options.is_barred = false;  // The rules are checked when the client connects.
+      // The rules are checked when the client connects.
+      options.is_barred =
+          change.to_cluster && session.row.client_id.starts_with(mqtt::kAmqpKeeperPrefix);
       if (change.to_cluster) {
         options.group = {id, records::shard_of(id, change.shard_count), change.strategy};
       }

@@ -4,8 +4,9 @@ import signal
 import unittest
 
 from guarded import ANN, BOB, RULES, GuardedTest
-from jms import TO_QUEUE, TO_TOPIC, JmsTest, browser, consumer, producer, take
+from jms import TO_QUEUE, TO_TOPIC, JmsTest, browser, consumer, durable, producer, take
 from kit.broker import table, wait_until
+from kit.raw_client import RawClient
 
 BODIES = list(range(20))
 KEEPER = "$amqp/$kept/ann/queue/fleet%2forders"
@@ -85,9 +86,20 @@ class OneNode(JmsTest):
         self.assertIn("amqp.queues_max", self.ended(consumer, client, "d", "queue").description)
         wait_until(lambda: self.broker.metric("godwit_amqp_refusals_total", reason="too_many_queues") == 2, "two refusals")
 
-    def test_a_broker_that_keeps_no_sessions_refuses_the_message(self):
+    def test_a_broker_that_keeps_no_sessions_serves_the_attached_workers(self):
         self.start_amqp(table("amqp", session_expiry_seconds=0))
-        self.assertEqual(producer(self.amqp(), "orders", "queue").send(1), "rejected amqp:not-implemented")
+        worker = consumer(self.amqp(), "orders", "queue")
+        self.send(producer(self.amqp(), "orders", "queue"), BODIES)
+        self.assertEqual(take(worker, len(BODIES)), BODIES)
+
+    def test_an_empty_session_is_none_of_0_3_0(self):
+        self.start_amqp()
+        self.send(producer(self.amqp(), "orders", "queue"), BODIES)
+        client = self.amqp(container="app")
+        with RawClient(self.broker.port) as left_by_a_search:
+            left_by_a_search.connect("$amqp//app/work", clean=False, properties={"session_expiry_interval": 600})
+            left_by_a_search.disconnect()
+        self.assertEqual(take(durable(client, "work", "orders", "queue", mode=0), len(BODIES)), BODIES)
 
 
 class Guarded(JmsTest, GuardedTest):
@@ -100,16 +112,18 @@ class Guarded(JmsTest, GuardedTest):
         self.broker.write("rules", "deny user bob subscribe fleet/#\n" + RULES)
         self.admin = type(self.admin)(self.broker.restart().http_port, self.token)
 
-    def test_a_user_who_may_not_subscribe_neither_creates_nor_reads_a_queue(self):
+    def test_a_user_who_may_only_publish_creates_a_queue_but_cannot_read_it(self):
         self.start_with_publisher()
         bob = self.amqp(login=BOB)
-        self.assertEqual(producer(bob, "fleet/orders", "queue").send(1), "rejected amqp:unauthorized-access")
-        self.send(producer(self.amqp(login=ANN), "fleet/orders", "queue"), [2])
-        self.assertEqual(self.ended(consumer, bob, "fleet/orders", "queue").name, "amqp:unauthorized-access")
-        wait_until(lambda: self.keepers() == [KEEPER], "one keeper")
+        self.send(producer(bob, "fleet/orders", "queue"), BODIES)
+        self.assertEqual(self.ended(lambda: take(consumer(bob, "fleet/orders", "queue"), 1)).name, "amqp:unauthorized-access")
+        self.assertEqual(producer(self.amqp(login=BOB), "users/ann/x", "queue").send(1), "rejected amqp:unauthorized-access")
+        wait_until(lambda: self.keepers() == [KEEPER.replace("ann", "bob")], "one keeper")
+        self.assertEqual(take(consumer(self.amqp(login=ANN), "fleet/orders", "queue"), len(BODIES)), BODIES)
 
-    def test_an_option_lets_such_a_user_send_to_the_queue_of_a_worker(self):
+    def test_with_an_option_only_a_worker_creates_a_queue(self):
         self.start_with_publisher(table("amqp", senders_create_queues=False))
+        self.send(producer(self.amqp(login=BOB), "fleet/orders", "queue"), ["early"])
         consumer(self.amqp(login=ANN), "fleet/orders", "queue").detach(closed=True)
         self.send(producer(self.amqp(login=BOB), "fleet/orders", "queue"), BODIES)
         self.assertEqual(take(consumer(self.amqp(login=ANN), "fleet/orders", "queue"), len(BODIES)), BODIES)

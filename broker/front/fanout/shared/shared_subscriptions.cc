@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "broker/front/shards/shard_link.h"
+#include "broker/mqtt/text/gateway_names.h"
 
 namespace godwit::front {
 
@@ -17,7 +18,7 @@ std::uint64_t SharedSubscriptions::group_of(TenantId tenant, mqtt::TopicFilter f
 }
 
 bool SharedSubscriptions::is_keeper(const SessionSlot& slot) {
-  return slot.session.key.client_id.view().starts_with("$amqp/$kept/");
+  return slot.session.key.client_id.view().starts_with(mqtt::kAmqpKeeperPrefix);
 }
 
 std::uint16_t SharedSubscriptions::join(SessionSlot& slot, mqtt::TopicFilter filter, bool keeps) {

@@ -22,7 +22,7 @@
 namespace godwit::amqp {
 
 inline constexpr std::string_view kClientPrefix = mqtt::kAmqpClientPrefix;
-inline constexpr std::string_view kKeeperPrefix = "$amqp/$kept/";       // The front knows it too.
+inline constexpr std::string_view kKeeperPrefix = mqtt::kAmqpKeeperPrefix;
 inline constexpr std::string_view kProvenUserProperty = "godwit-user";  // See front/state/peer.h.
 
 class Uplink;

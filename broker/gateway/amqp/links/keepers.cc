@@ -37,7 +37,7 @@ Result<bool, Refusal> Keepers::ensure(const KeptGroup& group) {
 void Keepers::doubt(const std::string& name) {
   for (auto at = known_.lower_bound({name, {}}); at != known_.end() && at->first.name == name;
        ++at) {
-    at->second.until = context_.now;
+    at->second.until = at->second.lives_until = context_.now;
   }
 }
 
@@ -130,9 +130,12 @@ void Keepers::log_in_later() {
 void Keepers::finish(Verdict verdict) {
   const std::unique_ptr<Visit> visit = std::move(visit_);
   Duration valid_for = Limits::kRefusalStands;
+  const auto earlier = known_.find(visit->group);
+  Instant lives_until = earlier == known_.end() ? Instant() : earlier->second.lives_until;
   if (verdict) {
     const Duration expiry = granted_expiry(*visit->uplink, context_.settings);
     valid_for = std::min(expiry / 4, Limits::kRenewal);
+    lives_until = context_.now + expiry / 2;
   } else {
     verdict = refuse(verdict.error().reason,
                      "no queue can be kept for this address: " + verdict.error().text);
@@ -140,11 +143,21 @@ void Keepers::finish(Verdict verdict) {
   if (visit->uplink) {
     visit->uplink->close(!verdict && visit->uplink->has_new_session());
   }
+  // A renewal that has failed for a passing reason stops no sender.
+  if (!verdict && context_.now < lives_until &&
+      !(visit->uplink && visit->uplink->has_new_session()) &&
+      verdict.error().reason != Reason::kNotAuthorized) {
+    ++context_.counters[verdict.error().reason];
+    verdict = {};
+    valid_for = Limits::kRenewalRetry;
+  }
   if (known_.size() >= Limits::kKnownQueues + context_.settings.links_max) {
     known_.clear();
     known_bytes_ = 0;
   }
-  if (known_.insert_or_assign(visit->group, Known{std::move(verdict), context_.now + valid_for})
+  if (known_
+          .insert_or_assign(visit->group,
+                            Known{std::move(verdict), context_.now + valid_for, lives_until})
           .second) {
     known_bytes_ +=
         sizeof(KeptGroup) + sizeof(Known) + visit->group.name.size() + visit->group.filter.size();

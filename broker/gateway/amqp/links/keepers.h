@@ -56,6 +56,7 @@ class Keepers {
   struct Known {
     Verdict verdict;
     Instant until;
+    Instant lives_until = {};  // The keeper does not expire before.
   };
 
   Result<bool, Refusal> subscribe();

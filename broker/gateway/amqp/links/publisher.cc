@@ -43,11 +43,12 @@ void Publisher::advance() {
 bool Publisher::try_publish(const Message& message, Ticket& ticket, const KeptGroup& queue) {
   if (!queue.name.empty() && context_.settings.senders_create_queues) {
     const auto is_kept = keepers_.ensure(queue);
-    if (!is_kept) {
+    // Where the operator lets the broker keep nothing, the workers that are attached get it.
+    if (!is_kept && is_kept.error().reason != Reason::kNotSupported) {
       ticket.done(fail(is_kept.error()));
       return true;
     }
-    if (!*is_kept) {
+    if (!is_kept.value_or(true)) {
       return false;
     }
   }

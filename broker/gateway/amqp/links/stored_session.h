@@ -29,8 +29,9 @@ class SessionErrand {
 
   // It is called in each round until it returns true or fails. The connection is then closed.
   Result<bool, Refusal> advance();
-  void close() { uplink_.close(uplink_.has_new_session()); }
-  [[nodiscard]] bool has_found() const { return !uplink_.has_new_session(); }
+  void close() { uplink_.close(uplink_.has_empty_session()); }
+  // A search that was cut off leaves an empty session, which does not count.
+  [[nodiscard]] bool has_found() const { return !uplink_.has_empty_session(); }
 
  private:
   const Kind kind_;

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "broker/mqtt/codec/encoder.h"
+#include "broker/mqtt/text/connector_terms.h"
 
 namespace godwit::amqp {
 namespace {
@@ -138,10 +139,13 @@ void Uplink::close(bool ends_session) {
 
 void Uplink::connected(const client::Connected& event) {
   has_new_session_ = !event.session_present;
+  has_empty_session_ = true;
   mqtt::Property one;
   for (auto walk = event.properties.walk(); walk.next(one);) {
     if (one.id == mqtt::PropertyId::kUserProperty && one.text == kProvenUserProperty) {
       context_.proven_user = one.value;
+    } else if (one.id == mqtt::PropertyId::kUserProperty && one.text == mqtt::kFilterTerm) {
+      has_empty_session_ = false;
     }
   }
 }

@@ -41,6 +41,8 @@ class Uplink final : private client::ClientEvents {
   [[nodiscard]] const std::optional<Refusal>& failure() const { return failure_; }
   [[nodiscard]] bool is_subscribed() const { return is_subscribed_; }
   [[nodiscard]] bool has_new_session() const { return has_new_session_; }
+  // The CONNACK has come, and said that the session has no subscription.
+  [[nodiscard]] bool has_empty_session() const { return has_empty_session_; }
   [[nodiscard]] std::size_t unacknowledged() const { return unacknowledged_; }
   [[nodiscard]] std::size_t unread_bytes() const { return input_.size(); }
 
@@ -72,6 +74,7 @@ class Uplink final : private client::ClientEvents {
   bool is_paused_ = false;
   bool is_subscribed_ = false;
   bool has_new_session_ = false;
+  bool has_empty_session_ = false;
 };
 
 }  // namespace godwit::amqp
