@@ -58,6 +58,7 @@ foreach(
   broker/outbound/transfer
   broker/outbound/pq
   broker/connector
+  broker/connector/selection
   broker/connector/kinds/mqtt
   broker/connector/kinds/webhook
   broker/connector/kinds/postgresql

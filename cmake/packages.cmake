@@ -4,7 +4,7 @@
 #   PkgConfig::argon2  prometheus-cpp::core  CLI11::CLI11  tomlplusplus::tomlplusplus
 #   nlohmann_json::nlohmann_json  protobuf::libprotobuf-lite  benchmark::benchmark
 #   RocksDB::rocksdb-shared  PkgConfig::jemalloc  gRPC::grpc++  CURL::libcurl  PkgConfig::seccomp
-#   PkgConfig::pq  PkgConfig::rdkafka  PkgConfig::rabbitmq  PkgConfig::crypt
+#   PkgConfig::pq  PkgConfig::rdkafka  PkgConfig::rabbitmq  PkgConfig::crypt  PkgConfig::sqlite
 #
 # The Debian packages that bring them are listed in deploy/packages.txt.
 
@@ -30,6 +30,7 @@ pkg_check_modules(argon2 REQUIRED IMPORTED_TARGET libargon2)
 pkg_check_modules(crypt REQUIRED IMPORTED_TARGET libxcrypt>=4.4)
 pkg_check_modules(seccomp REQUIRED IMPORTED_TARGET libseccomp>=2.5)
 pkg_check_modules(jemalloc REQUIRED IMPORTED_TARGET jemalloc)
+pkg_check_modules(sqlite REQUIRED IMPORTED_TARGET sqlite3>=3.38)
 if(GODWIT_POSTGRESQL)
   pkg_check_modules(pq REQUIRED IMPORTED_TARGET libpq>=14)
 endif()

@@ -13,6 +13,7 @@ set(GODWIT_UNOPTIMISED_LIBRARIES room_admin room_cli room_config room_door room_
                                  room_fetch room_http_login room_jwt room_kafka room_login
                                  room_postgresql room_rabbitmq room_runner room_sql_login
                                  room_transfer room_webhook room_outbound room_pq room_reader
+                                 room_selection
 )
 
 if(GODWIT_QUICK_SANITIZERS)

@@ -103,7 +103,7 @@ def options_schema() -> Schema:
     tls = group_at(top, ["tls"])["properties"]
     tls["certificate"] = {"type": "array", "items": tls["certificate"]}
     group_at(top, ["authenticator"])["properties"]["audience"] = {"type": ["string", "array"], "items": STRING}
-    for name in ("queue", "connector", "authenticator", "rate"):
+    for name in ("queue", "connector", "authenticator", "rate", "stamp"):
         top["properties"][name] = {"type": "array", "items": top["properties"][name]}
     return top
 

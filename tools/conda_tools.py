@@ -1,4 +1,4 @@
-"""Finds the programs of Kubernetes and the bench that Debian 12 lacks, and installs them from conda-forge.
+"""Finds the programs of Kubernetes, tests and the bench that Debian 12 lacks, and installs them from conda-forge.
 
 Each package gets a folder below build/conda. Without micromamba, a program in PATH is taken.
 """
@@ -21,7 +21,8 @@ PACKAGES = {
     "kubectl": f"kubernetes-client={KUBERNETES}",
     "kubelet": f"kubernetes-node={KUBERNETES}",
 }
-RABBITMQ = "rabbitmq-server=4.2.5"  # Only `./dev bench steady --peers` needs it.
+RABBITMQ = "rabbitmq-server=4.2.5"  # The tests of connectors and `./dev bench steady --peers` need it.
+LIBRDKAFKA = "librdkafka=2.14.1"  # It can log in to Kafka 4 by SCRAM.
 
 
 def install(package: str, name: str) -> pathlib.Path:

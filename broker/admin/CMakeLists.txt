@@ -19,8 +19,9 @@ add_room(admin
           metrics/sys_topics.cc metrics/thread_times.cc
   HEADERS cluster_page.h control.h handlers.h json.h operations.h readiness.h tokens.h workers.h
           agent/agent.h agent/host.h agent/json_values.h agent/node_status.h agent/problem.h
-          agent/questions.h agent/scans.h agent/stored_access.h agent/trace_logs.h agent/visits.h
-          agent/shard_answers.h agent/shard_questions.h api/cluster/level_rise.h api/shard_reader.h
+          agent/questions/questions.h agent/scans.h agent/stored_access.h agent/trace_logs.h agent/visits.h
+          agent/questions/connector_questions.h
+          agent/shard_answers.h agent/questions/shard_questions.h api/cluster/level_rise.h api/shard_reader.h
           api/api.h api/arguments.h api/call.h api/continuation.h api/openapi.h api/route.h
           api/masked_options.h api/connectors/letter_step.h api/connectors/reservation.h api/routes/retained_routes.h
           api/connectors/connector_changes.h api/connectors/letter.h api/connectors/letter_queue.h

@@ -319,6 +319,14 @@ void Client::acknowledge(mqtt::PacketId id, Instant now, mqtt::ReasonCode reason
   }
 }
 
+void Client::acknowledge_at_once(mqtt::PacketId id, Instant now, mqtt::ReasonCode reason) {
+  auto* found = std::ranges::find(unacknowledged_, id, &Unacknowledged::packet_id);
+  if (found != unacknowledged_.end()) {
+    unacknowledged_.erase(found);
+    send(mqtt::PublishAck{.packet_id = id, .reason_code = reason}, now);
+  }
+}
+
 void Client::disconnect(mqtt::ReasonCode reason) {
   if (online()) {
     const std::size_t before = output_.size();

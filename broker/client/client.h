@@ -97,6 +97,8 @@ class Client {
   // be a code of PUBACK, and only 5.0 carries it.
   void acknowledge(mqtt::PacketId id, Instant now,
                    mqtt::ReasonCode reason = mqtt::ReasonCode::kSuccess);
+  // Does the same without waiting, for a server that takes PUBACKs in any order, as Godwit does.
+  void acknowledge_at_once(mqtt::PacketId id, Instant now, mqtt::ReasonCode reason);
   // Ends the connection with DISCONNECT. In 5.0, kDisconnectWithWill makes the server publish the
   // will anyway.
   void disconnect(mqtt::ReasonCode reason = mqtt::ReasonCode::kSuccess);

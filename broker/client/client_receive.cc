@@ -18,6 +18,21 @@ PacketType packet_type(std::byte first) {
   return static_cast<PacketType>(std::to_integer<std::uint8_t>(first) >> 4U);
 }
 
+// Mosquitto answers a payload above its limit with 0x95, which the standard has only elsewhere.
+std::optional<mqtt::PublishAck> foreign_refusal(const mqtt::Frame& frame) {
+  if (frame.type != PacketType::kPuback || frame.body.size() < 3) {
+    return std::nullopt;
+  }
+  const auto id = static_cast<std::uint16_t>(std::to_integer<unsigned>(frame.body[0]) << 8U |
+                                             std::to_integer<unsigned>(frame.body[1]));
+  const auto reason = static_cast<ReasonCode>(frame.body[2]);
+  if (id == 0 || !is_error(reason) ||
+      mqtt::reason_code_allowed(reason, PacketType::kPuback, mqtt::Sender::kServer)) {
+    return std::nullopt;
+  }
+  return mqtt::PublishAck{PacketType::kPuback, mqtt::PacketId(id), reason, {}};
+}
+
 }  // namespace
 
 std::size_t Client::receive(ByteView input, Instant now, ClientEvents& events) {
@@ -57,6 +72,9 @@ std::size_t Client::receive(ByteView input, Instant now, ClientEvents& events) {
                                                     ? salvage(**frame, context, kept)
                                                     : std::nullopt) {
       incoming(*message);
+    } else if (const auto refusal = foreign_refusal(**frame);
+               refusal && is_v5() && limits_.tolerates_excess) {
+      incoming(*refusal);
     } else {
       incoming.refuse(packet.error().reason, packet.error().what);
     }

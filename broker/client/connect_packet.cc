@@ -45,6 +45,7 @@ void append_connect(const ClientSettings& settings, bool clean_start, Bytes& out
   const Bytes properties_of_will = settings.will ? will_properties(*settings.will) : Bytes{};
   mqtt::Connect packet;
   packet.version = settings.version;
+  packet.is_bridge = settings.is_bridge && !mqtt::is_v5(settings.version);
   packet.client_id = settings.client_id;
   packet.clean_start = clean_start;
   packet.keep_alive_seconds = settings.keep_alive_seconds;

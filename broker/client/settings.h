@@ -36,7 +36,8 @@ struct ClientLimits {
   // exceeding it ends the connection (0x93).
   std::uint16_t receive_maximum = 256;
   // The server may exceed that limit, and the owner bounds its memory by not reading. An invalid
-  // property of a message is left out, and does not end the connection.
+  // property of a message is left out, and neither it nor a PUBACK with an error code of another
+  // packet ends the connection.
   bool tolerates_excess = false;
   // Limits the outgoing messages in flight, unless the server's limit is lower. At the limit
   // `publish` returns kWindowFull.
@@ -79,6 +80,8 @@ struct ClientSettings {
   // The client forgets the contents of CONNECT, such as the password, once it has its CONNACK. It
   // cannot connect again.
   bool connects_once = false;
+  // A CONNECT of 3.1.1 has mqtt::kBridgeBit, which asks for No Local and Retain As Published.
+  bool is_bridge = false;
   std::uint16_t keep_alive_seconds = 60;  // 0 means none. Server Keep Alive overrides it.
   std::optional<std::string> user_name;
   std::optional<std::string> password;

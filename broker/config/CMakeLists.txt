@@ -20,7 +20,7 @@ add_room(config
           sources/environment.h sources/mosquitto_hint.h sources/profile.h sources/setting.h
           sources/origins.h sources/sizing.h sources/threads.h sources/toml_cause.h sources/value.h
   MAY_USE base os mqtt access session routing crypto records front gateway net admin membership shard_server
-          peer rocksdb outbound reader connector login chain
+          peer rocksdb outbound reader connector selection login chain
   PACKAGES fmt::fmt nlohmann_json::nlohmann_json tomlplusplus::tomlplusplus)
 
 add_batch(config config COLD READS nlohmann

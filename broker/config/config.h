@@ -250,6 +250,10 @@ struct ThreadReasons {
   std::string peer = "default";
 };
 
+struct Stamp {
+  std::string filter;
+};
+
 struct Config {
   Profile profile = Profile::kDefault;  // Set by a flag or the environment, never by a file.
   os::CgroupLimits cgroup;              // These are found, not set; see config/sources/sizing.h.
@@ -284,6 +288,7 @@ struct Config {
   std::vector<front::RateRule> rates = {};
   front::FlappingRule flapping = {};
   std::vector<connector::Definition> connectors = {};
+  std::vector<Stamp> stamps = {};
   ConnectorSettings connector_settings = {};
 
   [[nodiscard]] bool has_disk() const { return storage.enabled && !cluster.is_edge(); }

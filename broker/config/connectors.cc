@@ -9,6 +9,7 @@
 #include "broker/config/options/table.h"
 #include "broker/config/sources/value.h"
 #include "broker/connector/checks.h"
+#include "broker/connector/selection/selection.h"
 
 namespace godwit::config {
 namespace {
@@ -91,6 +92,9 @@ Problems problems_of_definition(const connector::Definition& definition,
   Problems problems;
   for (const outbound::Flaw& flaw : connector::flaws_of(definition)) {
     problems.push_back(Error{fmt::format("{}: {}", flaw.option, flaw.text)});
+  }
+  if (const auto flaw = selection::flaw_of(definition)) {
+    problems.push_back(Error{"select: " + flaw->text});
   }
   for (const outbound::Endpoint& endpoint : connector::endpoints_of(definition)) {
     if (std::ranges::none_of(settings.hosts, [&](const std::string& pattern) {

@@ -7,6 +7,7 @@
 
 #include "base/encoding/percent.h"
 #include "broker/connector/field.h"
+#include "broker/connector/routes.h"
 #include "broker/mqtt/text/topic.h"
 
 namespace godwit::connector {
@@ -24,7 +25,8 @@ constexpr KindFacts kKindFacts[] = {{"mqtt, mqtts, ws, wss", "", true},
                                     {"http, https", "GODWIT_WEBHOOK", GODWIT_WEBHOOK},
                                     {"postgresql", "GODWIT_POSTGRESQL", GODWIT_POSTGRESQL},
                                     {"", "GODWIT_KAFKA", GODWIT_KAFKA},
-                                    {"amqp, amqps", "GODWIT_RABBITMQ", GODWIT_RABBITMQ}};
+                                    {"amqp, amqps", "GODWIT_RABBITMQ", GODWIT_RABBITMQ},
+                                    {"", "", true}};
 
 const KindFacts& facts_of(Kind kind) { return kKindFacts[static_cast<std::size_t>(kind)]; }
 
@@ -36,7 +38,8 @@ bool is_set(const Definition& definition) {
 struct OptionOfKinds {
   std::string_view option;
   bool (*is_set)(const Definition&);
-  std::string_view kinds;
+  std::string_view kinds;  // Empty: all.
+  bool is_of_level_4 = false;
 };
 constexpr OptionOfKinds kOptionsOfKinds[] = {
     {"url", &is_set<&Definition::url>, "mqtt, webhook, postgresql, rabbitmq"},
@@ -60,6 +63,30 @@ constexpr OptionOfKinds kOptionsOfKinds[] = {
     {"tls", &is_set<&Definition::tls>, "kafka"},
     {"sasl_mechanism", &is_set<&Definition::sasl_mechanism>, "kafka"},
     {"exchange", &is_set<&Definition::exchange>, "rabbitmq"},
+    {"user", &is_set<&Definition::user>, "mqtt, webhook, postgresql, kafka, rabbitmq"},
+    {"password_file", &is_set<&Definition::password_file>,
+     "mqtt, webhook, postgresql, kafka, rabbitmq"},
+    {"ca_file", &is_set<&Definition::ca_file>, "mqtt, webhook, postgresql, kafka, rabbitmq"},
+    {"certificate_file", &is_set<&Definition::certificate_file>,
+     "mqtt, webhook, postgresql, kafka, rabbitmq"},
+    {"key_file", &is_set<&Definition::key_file>, "mqtt, webhook, postgresql, kafka, rabbitmq"},
+    {"select", &is_set<&Definition::select>, "", true},
+    {"select_bytes_max", &is_set<&Definition::select_bytes_max>, "", true},
+    {"queue_qos0", &is_set<&Definition::queue_qos0>, "", true},
+    {"tries_max", &is_set<&Definition::tries_max>, "mqtt, webhook, postgresql, kafka, rabbitmq",
+     true},
+    {"topics", &is_set<&Definition::topics>, "mqtt", true},
+    {"clean_session", &is_set<&Definition::clean_session>, "mqtt", true},
+    {"copy_retained", &is_set<&Definition::copy_retained>, "mqtt", true},
+    {"try_private", &is_set<&Definition::try_private>, "mqtt", true},
+    {"check_host_name", &is_set<&Definition::check_host_name>, "mqtt", true},
+    {"body", &is_set<&Definition::body>, "webhook", true},
+    {"content_type", &is_set<&Definition::content_type>, "webhook", true},
+    {"headers", &is_set<&Definition::headers>, "webhook", true},
+    {"headers_file", &is_set<&Definition::headers_file>, "webhook", true},
+    {"signature", &is_set<&Definition::signature>, "webhook", true},
+    {"retry_after_seconds_max", &is_set<&Definition::retry_after_seconds_max>, "webhook", true},
+    {"start_at", &is_set<&Definition::start_at>, "kafka, rabbitmq", true},
 };
 
 // `list` is separated by a comma and a blank, and `word` has no blank.
@@ -74,7 +101,7 @@ void check_kind(const Definition& definition, Flaws& flaws) {
                                          kind, facts_of(definition.kind).build_option)});
   }
   for (const OptionOfKinds& row : kOptionsOfKinds) {
-    if (row.is_set(definition) && !is_among(kind, row.kinds)) {
+    if (row.is_set(definition) && !row.kinds.empty() && !is_among(kind, row.kinds)) {
       flaws.push_back(
           {row.option, fmt::format("is not for the kind {}, only for {}", kind, row.kinds)});
     }
@@ -130,11 +157,11 @@ void check_url(const Definition& definition, Flaws& flaws) {
   }
 }
 
-void check_filter(std::string_view option, const std::string& filter, Flaws& flaws) {
+void check_filter(std::string_view option, bool is_out, const std::string& filter, Flaws& flaws) {
   if (const auto error = mqtt::TopicFilter::check(filter, {})) {
     flaws.push_back(
         {option, fmt::format("`{}` is no topic filter: {}", filter, mqtt::explain(*error))});
-  } else if (option == "out" && (filter.starts_with("$share/") || filter.starts_with("$queue/"))) {
+  } else if (is_out && (filter.starts_with("$share/") || filter.starts_with("$queue/"))) {
     flaws.push_back({option, fmt::format("`{}` is shared, which loses the order; use several "
                                          "connectors with disjoint filters",
                                          filter)});
@@ -142,7 +169,7 @@ void check_filter(std::string_view option, const std::string& filter, Flaws& fla
 }
 
 void check_topics(const Definition& definition, Flaws& flaws) {
-  if (definition.out.empty() && definition.in.empty()) {
+  if (definition.out.empty() && definition.in.empty() && definition.topics.empty()) {
     flaws.push_back({"out", "is missing, so the connector would carry nothing"});
   }
   for (const auto& [option, prefix] : {std::pair("local_prefix", &definition.local_prefix),
@@ -151,25 +178,62 @@ void check_topics(const Definition& definition, Flaws& flaws) {
       flaws.push_back({option, "must not have the wildcards + and #"});
     }
   }
-  for (const std::string& filter : definition.out) {
-    check_filter("out", definition.local_prefix + filter, flaws);
+  const Routes routes(definition);
+  const bool has_topics = !definition.topics.empty();
+  for (const Way& way : routes.out()) {
+    check_filter(has_topics ? "topics" : "out", true, way.filter, flaws);
+  }
+  for (const Way& way : routes.in()) {
+    check_filter(has_topics ? "topics" : "in", false, way.filter, flaws);
   }
 }
 
-void check_field(std::string_view option, std::string_view text, Flaws& flaws) {
+void check_field(const Definition& definition, std::string_view option, std::string_view text,
+                 Flaws& flaws) {
   if (const auto field = parse_field(text); !field) {
     flaws.push_back({option, fmt::format("{}, not `{}`", field.error().text, text)});
+  } else if (field->part == Field::Part::kColumn && definition.select.empty()) {
+    flaws.push_back({option, fmt::format("has `{}`, but there is no select", text)});
   }
 }
 
 void check_bridge(const Definition& definition, Flaws& flaws) {
-  for (const std::string& filter : definition.in) {
-    check_filter("in", definition.remote_prefix + filter, flaws);
+  for (const std::string& text : definition.topics) {
+    if (const auto route = parse_route(text); !route) {
+      flaws.push_back({"topics", fmt::format("`{}` {}", text, route.error().text)});
+    }
   }
-  if (definition.protocol == "3.1.1" && overlaps(definition)) {
-    flaws.push_back({"in",
+  if (!definition.topics.empty() &&
+      !(definition.out.empty() && definition.in.empty() && definition.local_prefix.empty() &&
+        definition.remote_prefix.empty())) {
+    flaws.push_back(
+        {"topics", "replaces out, in, local_prefix and remote_prefix; leave those out"});
+  }
+  if (definition.protocol == "3.1.1" && !definition.try_private && Routes(definition).overlap()) {
+    flaws.push_back({definition.topics.empty() ? "in" : "topics",
                      "overlaps `out`, and MQTT 3.1.1 would send each such message back; use "
-                     "protocol 5.0, or filters that do not overlap"});
+                     "protocol 5.0, try_private, or filters that do not overlap"});
+  }
+}
+
+void check_webhook(const Definition& definition, Flaws& flaws) {
+  if (!definition.token_file.empty() && !definition.password_file.empty()) {
+    flaws.push_back({"token_file", "and password_file both set Authorization; leave one out"});
+  }
+  if (definition.body == Body::kPayload && definition.batch_messages_max > 1) {
+    flaws.push_back({"batch_messages_max", R"(needs body = "lines" or "envelope")"});
+  }
+  if (!definition.content_type.empty() &&
+      !outbound::why_no_header("Type: " + definition.content_type).empty()) {
+    flaws.push_back({"content_type", "must be printable ASCII"});
+  }
+  for (std::size_t at = 0; at < definition.headers.size(); ++at) {
+    if (const auto why = outbound::why_no_header(definition.headers[at]); !why.empty()) {
+      flaws.push_back({"headers", fmt::format("number {} {}", at + 1, why)});
+    }
+  }
+  if (definition.signature != Signature::kGodwit && definition.secret_file.empty()) {
+    flaws.push_back({"signature", "needs secret_file"});
   }
 }
 
@@ -178,7 +242,7 @@ void check_statement(const Definition& definition, Flaws& flaws) {
     flaws.push_back({"statement", "is missing"});
   }
   for (const std::string& parameter : definition.parameters) {
-    check_field("parameters", parameter, flaws);
+    check_field(definition, "parameters", parameter, flaws);
   }
 }
 
@@ -201,7 +265,7 @@ void check_kafka(const Definition& definition, Flaws& flaws) {
   for (const std::string& topic : definition.in) {
     check_kafka_topic("in", topic, flaws);
   }
-  check_field("key", definition.key, flaws);
+  check_field(definition, "key", definition.key, flaws);
   if (definition.user.empty() != definition.password_file.empty()) {
     flaws.push_back({definition.user.empty() ? "user" : "password_file",
                      "is missing; SASL needs both user and password_file"});
@@ -217,9 +281,7 @@ void check_own_options(const Definition& definition, Flaws& flaws) {
       check_bridge(definition, flaws);
       break;
     case Kind::kWebhook:
-      if (!definition.token_file.empty() && !definition.password_file.empty()) {
-        flaws.push_back({"token_file", "and password_file both set Authorization; leave one out"});
-      }
+      check_webhook(definition, flaws);
       break;
     case Kind::kPostgresql:
       check_statement(definition, flaws);
@@ -232,6 +294,11 @@ void check_own_options(const Definition& definition, Flaws& flaws) {
             return queue.empty() || queue.size() > 255;
           })) {
         flaws.push_back({"in", "must name queues, with 1 to 255 bytes each"});
+      }
+      break;
+    case Kind::kLocal:
+      if (definition.select.empty() && definition.local_prefix == definition.remote_prefix) {
+        flaws.push_back({"select", "is missing; it or remote_prefix must give the new topic"});
       }
       break;
   }
@@ -262,7 +329,7 @@ Flaws flaws_of(const Definition& definition, std::span<const Definition> earlier
     flaws.push_back({"client_id", "is also that of another connector at this host and port"});
   }
   check_kind(definition, flaws);
-  if (definition.kind != Kind::kKafka) {
+  if (!facts_of(definition.kind).schemes.empty()) {
     check_url(definition, flaws);
   }
   if (definition.certificate_file.empty() != definition.key_file.empty()) {
@@ -312,7 +379,8 @@ outbound::CredentialFiles files_of(const Definition& definition) {
           .tls = {definition.ca_file, definition.certificate_file, definition.key_file},
           .password_form = definition.kind == Kind::kWebhook ? outbound::SecretForm::kSomeBytes
                                                              : outbound::SecretForm::kAnyBytes,
-          .token_form = outbound::SecretForm::kWord};
+          .token_form = outbound::SecretForm::kWord,
+          .headers = definition.headers_file};
 }
 
 bool share_a_session(const Definition& one, const Definition& other) {
@@ -321,21 +389,37 @@ bool share_a_session(const Definition& one, const Definition& other) {
                             &Endpoint::text);
 }
 
-bool overlaps(const Definition& definition) {
-  const bool has_prefix = !definition.remote_prefix.empty() || !definition.local_prefix.empty();
-  for (std::string_view in : definition.in) {
-    if (definition.remote_prefix.empty() && !mqtt::TopicFilter::check(in, {})) {
-      in = mqtt::TopicFilter::from_checked(in).pattern();
-    }
-    for (const std::string& out : definition.out) {
-      // MQTT-4.7.2-1: a wildcard at the beginning does not match a $.
-      if ((has_prefix || in.starts_with('$') == out.starts_with('$')) &&
-          mqtt::patterns_overlap(in, out)) {
-        return true;
-      }
+Flaws doubts_about(const Definition& definition) {
+  Flaws doubts;
+  if (!definition.check_host_name) {
+    doubts.push_back({"check_host_name",
+                      "is false, so anybody with a certificate of the same authority can pose as "
+                      "the remote broker"});
+  }
+  const Routes routes(definition);
+  for (auto one = routes.in().begin(); one != routes.in().end(); ++one) {
+    const auto other = std::find_if(routes.in().begin(), one, [&](const Way& earlier) {
+      return earlier.filter != one->filter && filters_overlap(earlier.filter, one->filter);
+    });
+    if (other != one) {
+      doubts.push_back({definition.topics.empty() ? "in" : "topics",
+                        fmt::format("has the overlapping filters `{}` and `{}`; some brokers, such "
+                                    "as Mosquitto, send a message once for each",
+                                    other->filter, one->filter)});
+      break;
     }
   }
-  return false;
+  return doubts;
+}
+
+std::string_view option_of_level_4(const Definition& definition) {
+  const auto* found = std::ranges::find_if(kOptionsOfKinds, [&](const OptionOfKinds& row) {
+    return row.is_of_level_4 && row.is_set(definition);
+  });
+  if (found != std::end(kOptionsOfKinds)) {
+    return found->option;
+  }
+  return definition.kind == Kind::kLocal ? "kind" : "";
 }
 
 std::vector<Endpoint> endpoints_of(const Definition& definition) {

@@ -27,8 +27,10 @@ using outbound::Flaw;
 [[nodiscard]] outbound::CredentialFiles files_of(const Definition& definition);
 // Says whether two bridges use one client id at one host and port.
 [[nodiscard]] bool share_a_session(const Definition& one, const Definition& other);
-// Says whether a message that a bridge sends out can match one of its filters of `in`.
-[[nodiscard]] bool overlaps(const Definition& definition);
+// Returns what deserves a warning.
+[[nodiscard]] std::vector<Flaw> doubts_about(const Definition& definition);
+// Returns an option that a node of 0.3.0 cannot read, or an empty text.
+[[nodiscard]] std::string_view option_of_level_4(const Definition& definition);
 
 // Returns the hosts of `url` or `servers`, or none if that option is invalid.
 [[nodiscard]] std::vector<Endpoint> endpoints_of(const Definition& definition);

@@ -2,11 +2,13 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "base/result.h"
+#include "broker/connector/message.h"
 
 namespace godwit::connector {
 
@@ -30,7 +32,8 @@ struct Status {
   std::string last_error;
   std::uint64_t last_error_milliseconds = 0;  // It counts from 1970.
 
-  // taken = delivered + waiting + dead + missing, over the life of the queue.
+  // taken = delivered + filtered + waiting + dead + missing, over the life of the queue. QoS 0 that
+  // is not queued counts since this node became the owner.
   std::uint64_t taken = 0;
   std::uint64_t delivered = 0;
   std::uint64_t waiting = 0;
@@ -39,6 +42,28 @@ struct Status {
   std::uint64_t waiting_bytes = 0;
   std::uint64_t oldest_age_seconds = 0;
   std::uint64_t received = 0;  // These have come in since this node became the owner.
+  std::uint64_t filtered = 0;
+  std::uint64_t missing_qos0 = 0;  // So many of the missing ones were never acknowledged.
+  std::uint64_t lag = 0;           // These wait at Kafka.
+  // These name the first waiting message while an attempt fails or takes long.
+  std::string first_id = {};
+  std::string first_topic = {};
+};
+
+// `godwit ctl connectors try` shows what the target would get of this message.
+struct Sample {
+  std::string topic;
+  std::string payload_base64;
+  std::vector<Column> properties;
+  std::optional<std::string> select;  // It replaces that of the definition.
+};
+
+struct Tried {
+  std::string outcome;  // It is sent, filtered, dead_letter or not_subscribed.
+  std::string error = {};
+  std::string topic = {};
+  std::string payload = {};  // Bytes that are no UTF-8 are replaced.
+  std::vector<Column> columns = {};
 };
 
 class Control {
@@ -53,6 +78,11 @@ class Control {
                                                             std::string_view definition) const = 0;
   // Tries the target from this node. It blocks for about 10 seconds at most.
   [[nodiscard]] virtual Result<void> test(std::string_view name) = 0;
+  [[nodiscard]] virtual Result<Tried> try_message(std::string_view name, const Sample& sample) = 0;
+  // Makes dead letters of the first waiting messages, unless `first_id` is given and names another.
+  // Returns their number when the letters are on disk. It blocks as `test` does.
+  [[nodiscard]] virtual Result<std::uint32_t> skip(std::string_view name, std::string_view first_id,
+                                                   std::uint32_t count) = 0;
 };
 
 // Returns the sentences for a connector whose client id a client has.

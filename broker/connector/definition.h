@@ -10,11 +10,15 @@
 
 namespace godwit::connector {
 
-enum class Kind : std::uint8_t { kMqtt, kWebhook, kPostgresql, kKafka, kRabbitmq };
+enum class Kind : std::uint8_t { kMqtt, kWebhook, kPostgresql, kKafka, kRabbitmq, kLocal };
 enum class WhenFull : std::uint8_t { kRefuse, kDropOldest };
+enum class Body : std::uint8_t { kEnvelope, kPayload, kLines };
+enum class Signature : std::uint8_t { kGodwit, kStandard };
+enum class StartAt : std::uint8_t { kAuto, kOldest, kEnd };
 
 [[nodiscard]] constexpr std::string_view name_of(Kind kind) {
-  constexpr std::string_view kNames[] = {"mqtt", "webhook", "postgresql", "kafka", "rabbitmq"};
+  constexpr std::string_view kNames[] = {"mqtt",  "webhook",  "postgresql",
+                                         "kafka", "rabbitmq", "local"};
   return kNames[static_cast<std::size_t>(kind)];
 }
 
@@ -29,10 +33,14 @@ struct Definition {  // NOLINT(*.performance.Padding): the fields are grouped by
   // A topic loses one prefix and gains the other when it crosses.
   std::string local_prefix = {};
   std::string remote_prefix = {};
+  std::string select = {};
+  std::size_t select_bytes_max = std::size_t{64} << 10U;
 
   std::uint32_t queue_messages_max = 10'000'000;
   std::size_t queue_bytes_max = std::size_t{4} << 30U;
   WhenFull when_full = WhenFull::kRefuse;
+  bool queue_qos0 = false;
+  std::uint16_t tries_max = 0;                // 0 means that a refused message is tried for ever.
   std::uint16_t in_flight_max = 2'000;        // This limit is for each direction.
   std::uint32_t messages_per_second_max = 0;  // It limits `out`; 0 means no limit.
   std::uint16_t batch_messages_max = 0;       // 0 means 1 for a webhook, and 500 for PostgreSQL.
@@ -53,10 +61,21 @@ struct Definition {  // NOLINT(*.performance.Padding): the fields are grouped by
   std::uint32_t session_expiry_seconds = UINT32_MAX;  // This is asked of the remote broker.
   bool retain = true;                                 // If false, messages go out without RETAIN.
   std::size_t packet_bytes_max = 0;                   // 0 leaves the limit to the remote broker.
+  std::vector<std::string> topics = {};               // Each is a Route (routes.h).
+  bool clean_session = false;
+  bool copy_retained = false;
+  bool try_private = false;
+  bool check_host_name = true;
 
   // Webhook
   std::string secret_file = {};  // It holds the key of the signature.
   std::string token_file = {};   // It holds a bearer token.
+  Body body = Body::kEnvelope;
+  std::string content_type = {};  // Empty: that of the body.
+  std::vector<std::string> headers = {};
+  std::string headers_file = {};
+  Signature signature = Signature::kGodwit;
+  std::uint32_t retry_after_seconds_max = 0;
 
   // PostgreSQL
   std::string statement = {};
@@ -69,6 +88,8 @@ struct Definition {  // NOLINT(*.performance.Padding): the fields are grouped by
   std::string group = {};     // Empty: made of the names of connector and cluster.
   bool tls = false;
   std::string sasl_mechanism = "PLAIN";  // Or "SCRAM-SHA-256" or "SCRAM-SHA-512".
+
+  StartAt start_at = StartAt::kAuto;  // This is for the streams of RabbitMQ too.
 
   // RabbitMQ
   std::string exchange = "amq.topic";

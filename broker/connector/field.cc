@@ -38,13 +38,15 @@ std::optional<std::string_view> user_property_of(mqtt::PropertiesView all, std::
 
 Result<Field> parse_field(std::string_view text) {
   constexpr std::string_view kLevel = "level";
-  constexpr std::string_view kProperty = "property:";
   if (const auto* plain = std::ranges::find(kPlainFields, text); plain != std::end(kPlainFields)) {
     return Field{.part = static_cast<Field::Part>(plain - std::begin(kPlainFields))};
   }
-  if (text.starts_with(kProperty) && text != kProperty) {
-    return Field{.part = Field::Part::kProperty,
-                 .property = std::string(text.substr(kProperty.size()))};
+  for (const auto& [prefix, part] :
+       {std::pair(std::string_view("property:"), Field::Part::kProperty),
+        {"column:", Field::Part::kColumn}}) {
+    if (text.starts_with(prefix) && text != prefix) {
+      return Field{.part = part, .name = std::string(text.substr(prefix.size()))};
+    }
   }
   if (text.starts_with(kLevel)) {
     Field field{.part = Field::Part::kLevel};
@@ -54,8 +56,9 @@ Result<Field> parse_field(std::string_view text) {
       return field;
     }
   }
-  return fail(Error{fmt::format("must be one of {}, level1, level2, ... or property:NAME",
-                                fmt::join(kPlainFields, ", "))});
+  return fail(
+      Error{fmt::format("must be one of {}, level1, level2, ..., property:NAME or column:NAME",
+                        fmt::join(kPlainFields, ", "))});
 }
 
 std::optional<std::string_view> value_of(const Field& field, const Outgoing& message,
@@ -80,7 +83,12 @@ std::optional<std::string_view> value_of(const Field& field, const Outgoing& mes
     case Field::Part::kLevel:
       return level_of(publish.topic.text(), field.level);
     case Field::Part::kProperty:
-      return user_property_of(publish.properties, field.property);
+      return user_property_of(publish.properties, field.name);
+    case Field::Part::kColumn:
+      if (const auto found = std::ranges::find(message.columns, field.name, &Column::name);
+          found != message.columns.end() && found->value) {
+        return *found->value;
+      }
   }
   return std::nullopt;
 }

@@ -22,14 +22,15 @@ struct Field {
     kRetain,
     kContentType,
     kLevel,
-    kProperty
+    kProperty,
+    kColumn
   };
   Part part = Part::kTopic;
   std::uint32_t level = 0;  // The first level is 1.
-  std::string property = {};
+  std::string name = {};    // That of the property or column.
 };
 
-// Reads id, time, topic, payload, qos, retain, content_type, levelN or property:NAME.
+// Reads id, time, topic, payload, qos, retain, content_type, levelN, property:NAME or column:NAME.
 [[nodiscard]] Result<Field> parse_field(std::string_view text);
 // Returns nothing if the message lacks the part. The view may point into `scratch`.
 [[nodiscard]] std::optional<std::string_view> value_of(const Field& field, const Outgoing& message,

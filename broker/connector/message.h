@@ -2,6 +2,8 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -9,16 +11,27 @@
 
 namespace godwit::connector {
 
+// This is a column of the result of `select`.
+struct Column {
+  std::string name;
+  std::optional<std::string> value;
+};
+
 // This message is on its way from the connector's queue to the target.
 struct Outgoing {
-  // The topic has `remote_prefix` in place of `local_prefix`. RETAIN is as it was published.
+  // The topic has `remote_prefix` in place of `local_prefix`. RETAIN is as it was published,
+  // and so is QoS 0. `select` may have replaced topic and payload.
   mqtt::Publish publish;
   // The id is the same in every attempt and on every node, and no other message has it.
   std::string_view id;
-  // This place in the queue rises within Port::life. QoS 0 is not queued, and has 0.
+  // This place in the queue rises within Port::life. A message that was not queued has 0.
   std::uint64_t sequence = 0;
   std::uint64_t time_milliseconds = 0;  // The broker took the message then, counted from 1970.
   std::uint64_t ticket = 0;             // By this number the port finds the message.
+  std::span<const Column> columns = {};
+  bool needs_answer = true;  // If false, a bridge sends it at QoS 0.
+  // It is tried out of turn, to tell a bad message from a bad target (session/inquiry.h).
+  bool is_witness = false;
 };
 
 // This message comes from the target. The fields are views.
@@ -28,6 +41,8 @@ struct Incoming {
   mqtt::PropertiesView properties = {};  // Their texts are valid in MQTT.
   std::optional<std::uint32_t> expiry_seconds = {};
   bool retain = false;
+  mqtt::Qos qos = mqtt::Qos::kAtLeastOnce;  // It is 0 or 1.
+  std::string_view objection = {};  // If set, the message becomes a dead letter for this reason.
 };
 
 }  // namespace godwit::connector

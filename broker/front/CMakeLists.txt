@@ -14,7 +14,8 @@ add_room(front
           connections/steering/steering.cc
           delivery/delivery.cc delivery/mailroom.cc delivery/packet_trace.cc
           delivery/publish_layouts.cc delivery/share_ledger.cc delivery/stages.cc delivery/wire.cc
-          fanout/fanout.cc fanout/forwarding.cc fanout/long_fanouts.cc fanout/receivers.cc
+          fanout/fanout.cc fanout/forwarding.cc fanout/long_fanouts.cc fanout/qos0_queues.cc fanout/sender_stamp.cc
+          fanout/receivers.cc
           fanout/shared/group_nodes.cc fanout/shared/group_storage.cc fanout/shared/shared_groups.cc
           fanout/shared/shared_subscriptions.cc fanout/shared/stored_groups.cc
           fanout/subscriptions.cc fanout/wills.cc
@@ -50,6 +51,7 @@ add_room(front
           delivery/packet_trace.h delivery/publish_layouts.h delivery/share_ledger.h
           delivery/stages.h delivery/wire.h
           fanout/acceptance.h fanout/fanout.h fanout/forwarding.h fanout/long_fanouts.h fanout/publish_source.h
+          fanout/qos0_queues.h fanout/sender_stamp.h
           fanout/receivers.h fanout/shared/group_nodes.h fanout/shared/group_storage.h
           fanout/shared/shared_groups.h fanout/shared/shared_subscriptions.h fanout/subscriptions.h
           fanout/way_change.h fanout/wills.h
@@ -74,7 +76,8 @@ add_room(front
 # their whole path; `noinline` keeps the rare branches out of them.
 add_batch(front message_path
   SOURCES dispatch.cc front.cc delivery/delivery.cc delivery/publish_layouts.cc delivery/wire.cc
-          fanout/fanout.cc fanout/long_fanouts.cc fanout/receivers.cc packets/ack_flow.cc
+          fanout/fanout.cc fanout/long_fanouts.cc fanout/qos0_queues.cc fanout/sender_stamp.cc
+          fanout/receivers.cc packets/ack_flow.cc
           packets/publish_flow.cc state/connection.cc state/session_table.cc state/write_buffer.cc)
 add_batch(front rest READS nlohmann
   SOURCES common/ connections/ delivery/ fanout/ packets/ parts.cc retained/ shard_answers.cc shards/ state/)

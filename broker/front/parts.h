@@ -168,8 +168,8 @@ struct Front::Parts {
   SubscribeReplies subscribe_replies;
   SubscribeFlow subscribe_flow;
   DurableExchange durable;
-  PublishOrder publish_order{
-      {settings, connections, leases, shards.ordered(), pending_acks, lifecycle, link, wire}};
+  PublishOrder publish_order{{settings, connections, leases, shards.ordered(), pending_acks,
+                              lifecycle, link, wire, forwarding.qos0_queues()}};
   PublishFlow publish_flow;
   LargePublishes large_publishes;
   AckFlow ack_flow;

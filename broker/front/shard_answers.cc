@@ -135,6 +135,9 @@ void done(Parts& parts, ShardWaiter waiter, Instant now, bool is_extended = fals
     case ShardWaiter::Kind::kNewestStored:
       newest_stored(parts, waiter.number);
       break;
+    case ShardWaiter::Kind::kQueuedQos0:
+      parts.publish_order.qos0_is_answered(waiter.number);
+      break;
     case ShardWaiter::Kind::kRetainedStored:
       stored(parts, parts.pending_retained.end(waiter.number), now, is_extended);
       break;
@@ -209,6 +212,9 @@ void refused(Parts& parts, ShardWaiter waiter, Instant now) {
       done(parts, waiter, now);
       break;
     }
+    case ShardWaiter::Kind::kQueuedQos0:
+      parts.probe.message_dropped(DropReason::kQos0NotQueued);
+      [[fallthrough]];
     case ShardWaiter::Kind::kEarly:
     case ShardWaiter::Kind::kAfterDrain:
     case ShardWaiter::Kind::kDrain:

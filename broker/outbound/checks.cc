@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/encoding/plain_text.h"
+
 namespace godwit::outbound {
 
 bool is_word(std::string_view text, std::size_t size_max, std::string_view signs) {
@@ -12,6 +14,23 @@ bool is_word(std::string_view text, std::size_t size_max, std::string_view signs
 }
 
 bool is_valid_name(std::string_view name) { return is_word(name, 48, "_-"); }
+
+std::string_view why_no_header(std::string_view line) {
+  constexpr std::string_view kOurs[] = {
+      "connection", "content-length",    "content-type", "expect", "host",
+      "te",         "transfer-encoding", "upgrade"};
+  const std::size_t colon = line.find(':');
+  const std::string name = in_lower_case(line.substr(0, colon));
+  if (colon == std::string_view::npos || !is_word(name, 255, "!#$%&'*+-.^_`|~") ||
+      line.find_first_not_of(' ', colon + 1) == std::string_view::npos ||
+      std::ranges::any_of(line, [](unsigned char one) { return one < ' ' || one > '~'; })) {
+    return "must be NAME: VALUE, in printable ASCII";
+  }
+  return std::ranges::count(kOurs, name) > 0 || name.starts_with("godwit-") ||
+                 name.starts_with("webhook-")
+             ? "names a header that Godwit sets itself; Content-Type comes from content_type"
+             : "";
+}
 
 std::optional<Flaw> flaw_of_database_query(std::string_view query) {
   constexpr std::string_view kKey = "sslmode=";

@@ -40,6 +40,7 @@ struct CredentialFiles {
   SecretForm password_form = SecretForm::kLine;
   SecretForm token_form = SecretForm::kLine;
   bool verifies = false;  // The signing key checks signatures, and makes none.
+  std::string headers = {};
 };
 
 // A file that is not named gives an empty text.
@@ -49,6 +50,7 @@ struct Credentials {
   std::string token;
   // A key that verifies has two readings if its file is ambiguous. The first is that of its bytes.
   std::vector<std::string> signing_keys;
+  std::vector<std::string> headers;  // Each passes why_no_header.
   Tls tls;
   std::vector<Flaw> doubts;  // Each names a file that may not be read as its writer meant.
 };

@@ -27,11 +27,12 @@ constexpr std::uint64_t kHasThird = 0x80;
 constexpr std::uint64_t kHasVersion = 0x01;
 constexpr std::uint64_t kHasStamp = 0x02;
 constexpr std::uint64_t kSupersedes = 0x04;
-constexpr std::uint64_t kKnownFlags = 0x07;
+constexpr std::uint64_t kWasQos0 = 0x08;
+constexpr std::uint64_t kKnownFlags = 0x0F;
 
 std::uint64_t third_flags_of(const MessageRecord& message) {
   return (message.version != 0 ? kHasVersion : 0) | (message.stamp.number != 0 ? kHasStamp : 0) |
-         (message.supersedes.empty() ? 0 : kSupersedes);
+         (message.supersedes.empty() ? 0 : kSupersedes) | (message.was_qos0 ? kWasQos0 : 0);
 }
 
 std::uint64_t more_flags_of(const MessageRecord& message) {
@@ -92,6 +93,7 @@ void put_order(auto& to, const MessageRecord& message) {
 }
 
 void take_order(BigEndianReader& from, std::uint64_t flags, MessageRecord& message) {
+  message.was_qos0 = (flags & kWasQos0) != 0;
   if ((flags & kHasVersion) != 0) {
     message.version = from.number(8);
   }
@@ -280,6 +282,14 @@ std::string to_retain(std::string record) {
 
 bool is_to_retain(std::string_view record) {
   return (static_cast<unsigned char>(record.at(0)) & kToRetain) != 0;
+}
+
+SharedText for_queues(std::string_view record) {
+  BigEndianReader reader(as_bytes(record));
+  MessageRecord message = take_record(reader).value();
+  message.qos = mqtt::Qos::kAtLeastOnce;
+  message.was_qos0 = true;
+  return shared_record(message);
 }
 
 std::string with_groups(std::string_view record, GroupList groups) {

@@ -8,7 +8,8 @@
 //                  3: is a report about its target; 4: has an epoch;
 //                  5: the payload is a reference (payload_ref.h); 6: has an itinerary;
 //                  7: a third byte of flags follows]
-//   [third flags u8  from feature level 4 on; bit 0: has a version; 1: has a stamp; 2: supersedes]
+//   [third flags u8  from feature level 4 on; bit 0: has a version; 1: has a stamp; 2: supersedes;
+//                  3: was published at QoS 0]
 //   [tenant u32] [publisher u64] [lifetime u64, milliseconds] [epoch u64]
 //   [target          group u64, its shard u16; sizes of client id and filter, u32 each; both texts]
 //   [groups          count u16, ids u64]
@@ -93,6 +94,8 @@ struct MessageRecord {
   // These stamps were seen on the topic before this message was published. Their values, and
   // earlier ones of their writers, must not replace it (P-28).
   ByteView supersedes = {};
+  // The message was published at QoS 0. `qos` is 1, and only queues that take QoS 0 get it.
+  bool was_qos0 = false;
 
   // Returns whether a shard matches the message against the subscriptions of its sessions.
   [[nodiscard]] bool is_for_subscribers() const {
@@ -120,6 +123,8 @@ void add_refs(std::string_view records, PayloadRefs& refs);
 // Returns the record with `to_retain` set.
 [[nodiscard]] std::string to_retain(std::string record);
 [[nodiscard]] bool is_to_retain(std::string_view record);
+// Takes a record at QoS 0, and returns it in the form for queues.
+[[nodiscard]] SharedText for_queues(std::string_view record);
 // These functions return the record addressed also to `groups`, or only to `group`.
 [[nodiscard]] std::string with_groups(std::string_view record, GroupList groups);
 [[nodiscard]] std::string for_group_only(std::string_view record, GroupId group);

@@ -30,6 +30,7 @@ struct Opened {
   std::uint64_t client_hash = 0;  // The hash in message records. The leader looks it up too.
   std::uint64_t serial = 0;       // That of the connection's Presence (rows/row.h).
   bool is_counted = false;        // The shard has accepted the QueueChoices of the Open.
+  QueuedQos0 queued_qos0 = QueuedQos0::kNone;
 };
 enum class OpenRefusal : std::uint8_t {
   kAttachmentEnded,  // The node has to attach anew (P-7).

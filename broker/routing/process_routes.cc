@@ -42,6 +42,7 @@ ProcessRoutes::Writing::~Writing() {
   routes_->version_.store(written.version(), std::memory_order_release);
   routes_->is_empty_.store(written.empty(), std::memory_order_release);
   routes_->has_full_queues_.store(written.has_full_queues(), std::memory_order_release);
+  routes_->has_qos0_queues_.store(written.has_qos0_queues(), std::memory_order_release);
   routes_->bytes_.store(size, std::memory_order_relaxed);
   routes_->bytes_per_reader_.store(size / routes_->readers_.size(), std::memory_order_relaxed);
   if (routes_->readers_.size() > 1) {

@@ -49,6 +49,9 @@ class ProcessRoutes {
   }
 
   // Any thread may call these.
+  [[nodiscard]] bool has_qos0_queues() const {
+    return has_qos0_queues_.load(std::memory_order_acquire);
+  }
   [[nodiscard]] bool empty() const { return is_empty_.load(std::memory_order_acquire); }
   [[nodiscard]] std::size_t bytes() const { return bytes_.load(std::memory_order_relaxed); }
   [[nodiscard]] std::size_t bytes_per_reader() const {
@@ -66,6 +69,7 @@ class ProcessRoutes {
   std::atomic<std::uint64_t> version_ = 0;
   std::atomic<bool> is_empty_ = true;
   std::atomic<bool> has_full_queues_ = false;
+  std::atomic<bool> has_qos0_queues_ = false;
   std::atomic<std::size_t> bytes_ = 0;
   std::atomic<std::size_t> bytes_per_reader_ = 0;
 };

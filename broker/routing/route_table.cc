@@ -72,8 +72,8 @@ class RouteTable::State {
     }
     ++version_;
     ++slots_[number].filters;
-    if (is_of_full_queues(tenant)) {
-      ++full_[number];
+    if (Counts* marked = counts_of(tenant)) {
+      ++(*marked)[number];
     }
     return true;
   }
@@ -85,8 +85,8 @@ class RouteTable::State {
       return false;
     }
     ++version_;
-    if (is_of_full_queues(tenant) && --full_[known->second] == 0) {
-      full_.erase(known->second);
+    if (Counts* marked = counts_of(tenant); marked != nullptr && --(*marked)[known->second] == 0) {
+      marked->erase(known->second);
     }
     if (--slots_[known->second].filters == 0) {
       release(known);
@@ -101,6 +101,7 @@ class RouteTable::State {
       prints_.remove_all(number, std::exchange(slots_[number].filters, 0));
       others_.erase_all(number);
       full_.erase(number);
+      of_qos0_.erase(number);
       for (Used& used : shapes_) {
         used.filters.erase(number);
       }
@@ -136,6 +137,7 @@ class RouteTable::State {
 
   [[nodiscard]] bool empty() const { return numbers_.empty(); }
   [[nodiscard]] bool has_full_queues() const { return !full_.empty(); }
+  [[nodiscard]] bool has_qos0_queues() const { return !of_qos0_.empty(); }
   [[nodiscard]] std::size_t bytes() const { return prints_.bytes() + others_.bytes(); }
   [[nodiscard]] std::uint64_t version() const { return version_; }
   [[nodiscard]] const HashKey& key() const { return key_; }
@@ -144,6 +146,7 @@ class RouteTable::State {
   using Number = FingerprintTable::Number;
   using Name = std::tuple<Destination::Kind, std::uint64_t, std::uint32_t>;
   using Numbers = std::map<Name, Number>;
+  using Counts = std::map<Number, std::size_t>;
   struct Slot {
     Destination destination;
     std::size_t filters = 0;  // Number of filters that use this slot; 0 means free.
@@ -153,6 +156,13 @@ class RouteTable::State {
     Shape shape;
     std::map<Number, std::size_t> filters;  // By slot, because a print does not show its shape.
   };
+
+  Counts* counts_of(TenantId tenant) {
+    if (is_of_qos0_queues(tenant)) {
+      return &of_qos0_;
+    }
+    return is_of_full_queues(tenant) ? &full_ : nullptr;
+  }
 
   static Name name_of(const Destination& destination, std::uint32_t generation) {
     return {destination.kind, destination.number, generation};
@@ -289,7 +299,8 @@ class RouteTable::State {
   Numbers numbers_;
   std::vector<Slot> slots_;
   std::vector<Number> free_;
-  std::map<Number, std::size_t> full_;  // So many filters of a slot are those of full queues.
+  Counts full_;     // So many filters of a slot are those of full queues.
+  Counts of_qos0_;  // So many are those of queues that take QoS 0.
   std::uint64_t version_ = 0;
 };
 
@@ -330,6 +341,7 @@ void RouteTable::lookup(TenantId tenant, mqtt::TopicName topic,
 }
 bool RouteTable::empty() const { return state_->empty(); }
 bool RouteTable::has_full_queues() const { return state_->has_full_queues(); }
+bool RouteTable::has_qos0_queues() const { return state_->has_qos0_queues(); }
 std::size_t RouteTable::bytes() const { return state_->bytes(); }
 std::uint64_t RouteTable::version() const { return state_->version(); }
 

@@ -73,6 +73,15 @@ struct Destination {
 }
 [[nodiscard]] constexpr bool is_of_clean(TenantId tenant) { return tenant.value() >> 30U == 2; }
 
+// The filters of queues that take QoS 0 are routes of two further tenants, whose highest bits are
+// 1100 and 1101. The second is for messages with RETAIN.
+[[nodiscard]] constexpr TenantId qos0_queues_of(TenantId tenant, bool retain) {
+  return TenantId(tenant.value() | (retain ? 0xDU : 0xCU) << 28U);
+}
+[[nodiscard]] constexpr bool is_of_qos0_queues(TenantId tenant) {
+  return tenant.value() >> 29U == 6;
+}
+
 class RouteTable {
   class State;
   struct Scratch;
@@ -119,6 +128,7 @@ class RouteTable {
   // Returns true if the table has no destination; the hot path then skips the lookup.
   [[nodiscard]] bool empty() const;
   [[nodiscard]] bool has_full_queues() const;
+  [[nodiscard]] bool has_qos0_queues() const;
   // Returns the approximate memory use.
   [[nodiscard]] std::size_t bytes() const;
   // The version rises whenever the result of a lookup may change.

@@ -67,6 +67,7 @@ enum class Mutant : std::uint32_t {
   kSupersededComesBack = 715,    // A late value at QoS 0 replaces the write that has reacted to it.
   kAllRoutesAreClean = 725,      // Publishes leave out the persistent sessions of a lost shard too.
   kQueuedStraightIsLost = 740,   // A member drops the straight messages that it should give back.
+  kEveryQueueTakesQos0 = 744,    // A session gets QoS 0 from its queue too, without the choice.
 };
 
 }  // namespace godwit::shard

@@ -49,7 +49,7 @@ Shard::Shard(const ShardSetup& setup, const storage::Reader& reader)
       letters_(counters_, sessions_, bodies_, wills_, outboxes_),
       delivery_(keys_, sessions_, bodies_, writer_, letters_),
       retained_sweep_(keys_, reader_, writer_, payloads_),
-      copies_({entry_, bodies_, delivery_}),
+      copies_({entry_, sessions_, bodies_, delivery_}),
       itineraries_(
           {setup_, keys_, writer_, counters_, entry_, sessions_, lanes_, outboxes_,
            [this](ByteView record, const auto& message) { apply_publish(record, message); },

@@ -54,6 +54,8 @@ enum class Feature : std::uint8_t {
   kLostShards,
   kFoundingTimes,
   kStraightToAll,
+  kQueuedQos0,
+  kConnectorOptions,
 };
 
 struct FeatureRow {
@@ -85,6 +87,9 @@ inline constexpr auto kFeatures = std::to_array<FeatureRow>({
     {Feature::kFoundingTimes, 4, "Clusters that yield to an older one"},
     {Feature::kStraightToAll, 4,
      "Messages that go straight to narrow members, or on a single node"},
+    {Feature::kQueuedQos0, 4, "Queues that take QoS 0, and bridges that copy retained messages"},
+    {Feature::kConnectorOptions, 4,
+     "Stored connectors with the options of 0.4.0, and counts of filtered messages"},
 });
 
 [[nodiscard]] constexpr const FeatureRow& row_of(Feature feature) {

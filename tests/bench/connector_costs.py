@@ -38,6 +38,8 @@ DRAIN_SECONDS_MAX = 600
 LOAD_FAULTS = ("lost", "duplicates", "reordered", "misrouted", "damaged", "refused", "unanswered", "disconnects")
 INSERT = "insert into readings values "
 STATEMENTS = {"plain": INSERT + "($1, $2, $3)", "row-by-row": "insert into readings select $1, $2, $3"}
+SELECT = """select json_object('device', level2, 'n', payload ->> 'n', 'celsius', payload ->> 'temperature') as payload
+            from message where payload ->> 'temperature' > 20"""
 
 
 def figure(broker: Broker, name: str, what: str) -> float | None:
@@ -190,6 +192,35 @@ def postgresql(stack: Stack, options: argparse.Namespace) -> None:
     judge(f"{ours / theirs:.2f} times psql ({single / theirs:.2f} row by row); the target is at least 0.5", ours >= theirs / 2)
 
 
+def select(stack: Stack, options: argparse.Namespace) -> None:
+    """Each connector drains a backlog, with and without a select that reads two fields of the payload and builds a new
+    object. The fastest targets show its cost best: a webhook that only counts lines, and PostgreSQL."""
+    hook = stack.enter_context(Webhook())
+    server = stack.enter_context(Postgresql())
+    server.sql("create table readings (time timestamptz, device text, value jsonb); grant insert on readings to godwit;"
+               "grant create on schema public to godwit")
+    targets: dict[str, dict[str, Any]] = {
+        "webhook": {"url": hook.url, "body": "lines", "batch_messages_max": 500},
+        "postgresql": {"url": server.url, "password_file": "password", "parameters": ["time", "level2", "payload"],
+                       "statement": STATEMENTS["plain"]}}
+    for kind, common in targets.items():
+        broker = start_godwit(stack, kind, plain=common, select=common | {"select": SELECT})
+
+        def drain(name: str, broker: Broker = broker) -> tuple[float, float]:
+            run("ctl", "connectors", "pause", name, "--directory", "godwit-data", cwd=broker.folder).check_returncode()
+            fill(broker, name, options.rows)
+            hook.requests.clear()
+            run("ctl", "connectors", "resume", name, "--directory", "godwit-data", cwd=broker.folder).check_returncode()
+            pids, first = [broker.process.pid], figure(broker, name, "delivered_total") or 0
+            began, cpu, last = time.monotonic(), procfs.cpu_seconds(pids), (first // options.rows + 1) * options.rows
+            wait_until(lambda: time.sleep(0.03) or figure(broker, name, "delivered_total") == last, "the backlog", DRAIN_SECONDS_MAX)
+            return (last - first) / (time.monotonic() - began), (procfs.cpu_seconds(pids) - cpu) * 1e6 / (last - first)
+
+        plain, selected = compare(options, {f"{kind}, {name}": lambda name=name: drain(name) for name in ("plain", "select")},
+                                  "Messages a second", "CPU of the node, µs a message")
+        judge(f"With select, {kind} keeps {selected / plain:.0%} of its rate; the target is at least 70%", selected >= 0.7 * plain)
+
+
 def start_with_hanging_target(stack: Stack) -> tuple[Broker, Webhook]:
     hook = stack.enter_context(Webhook())
     hook.answer = HANG
@@ -252,7 +283,7 @@ def idle(stack: Stack, options: argparse.Namespace) -> None:
         print("\nThe target is not judged without --earlier.")
 
 
-PARTS = {part.__name__: part for part in (bridge, fast_bridge, postgresql, backlog, hanging, idle)}
+PARTS = {part.__name__: part for part in (bridge, fast_bridge, postgresql, select, backlog, hanging, idle)}
 
 
 def main() -> None:
@@ -263,7 +294,7 @@ def main() -> None:
     parser.add_argument("--load", help="a godwit_load to use")
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--seconds", type=float, default=4, help="the length of a run of bridge and hanging")
-    parser.add_argument("--rows", type=int, default=100_000, help="the rows of a run of postgresql")
+    parser.add_argument("--rows", type=int, default=100_000, help="the rows of a run of postgresql and select")
     parser.add_argument("--backlog", type=int, default=1_000_000, help="the messages of the part backlog")
     options = parser.parse_args()
     if not set(options.parts.split(",")) <= set(PARTS):

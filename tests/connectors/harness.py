@@ -6,6 +6,8 @@ import tempfile
 import unittest
 
 from connectors.traffic import Collector, Publisher
+from kit import mqtt_packets as mqtt
+from kit.broker import run
 from kit.metrics_page import NotServed, sum_of
 from kit.node_set import NodeSet, example_of
 from kit.raw_client import RawClient
@@ -71,6 +73,35 @@ class Godwit(NodeSet):
     def publish(self, messages):
         """Returns when each (topic, payload) is acknowledged."""
         Publisher(self.ports).send(messages)
+
+    def stream(self, messages, retain=False):
+        """Publishes each (topic, payload) at QoS 0, and returns when the broker has read all."""
+        with RawClient(self.running()[0].ports.mqtt) as client:
+            client.connect(keep_alive=0)
+            client.send(b"".join(mqtt.packet(mqtt.PUBLISH, int(retain), mqtt.text(topic) + b"\0" + payload)
+                                 for topic, payload in messages))
+            client.ping()
+
+    def ctl(self, *words, code=0):
+        """Returns the output, or with --json its value."""
+        done = run("ctl", *words, "--directory", str(self.running()[0].folder))
+        if done.returncode != code:
+            raise AssertionError(f"ctl {words} has ended with {done.returncode}: {done.stdout}{done.stderr}")
+        return json.loads(done.stdout) if "--json" in words else done.stdout + done.stderr
+
+    def expect_status(self, name, **wanted):
+        """Waits until `connectors show` has these values, and returns all."""
+        seen = {}
+
+        def has_them():
+            seen.update(self.ctl("connectors", "show", name, "--json"))
+            return wanted.items() <= seen.items()
+
+        try:
+            self.wait(has_them, f"{name} to show {wanted}")
+        except AssertionError as error:
+            raise AssertionError(f"{error}\nIt shows {seen}") from None
+        return seen
 
 
 class ConnectorTest(unittest.TestCase):

@@ -53,11 +53,16 @@ class Proxy(Server):
         super().__init__(self._lead)
         self._target_port = target_port
         self._hanging = ()
+        self._last_words = None
         self.swallowed = 0
 
-    def hang(self, only_answers=False):
-        """Swallows all bytes, or those of the target, and closes nothing."""
-        self._hanging = ("answers",) if only_answers else ("answers", "requests")
+    def hang(self):
+        """Swallows all bytes, and closes nothing."""
+        self._hanging = ("answers", "requests")
+
+    def hang_after(self, words):
+        """Swallows the bytes of the target from the next request with these words on."""
+        self._last_words = words
 
     def resume(self):
         """Passes bytes again. A stream that has lost some stays silent until the connector closes it."""
@@ -72,6 +77,8 @@ class Proxy(Server):
                 for source in readable(list(ways), None):
                     way, to = ways[source]
                     data = source.recv(1 << 16)
+                    if source is client and self._last_words and self._last_words in data:
+                        self._hanging, self._last_words = ("answers",), None
                     if not data:
                         if source is client or not (broken or self._hanging):
                             return

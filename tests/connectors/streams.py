@@ -3,7 +3,6 @@
 from connectors.harness import ConnectorTest
 from connectors.proxy import Server
 from connectors.traffic import number_of, numbered
-from kit.broker import run
 from kit.certificates import Authority
 from kit.reserved_ports import reserve_ports
 
@@ -30,9 +29,7 @@ class StreamTest(ConnectorTest):
         return self.config(in_=[self.target.name], **options)
 
     def ctl(self, *words, code=0):
-        done = run("ctl", *words, "--directory", str(self.godwit.folder / "node-1"))
-        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
-        return done.stdout + done.stderr
+        return self.godwit.ctl(*words, code=code)
 
     def expect_blocked(self, text):
         self.godwit.wait_for_error(NAME, text)

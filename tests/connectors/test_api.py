@@ -18,6 +18,8 @@ class Life:
         self.admin.publish("out/a", "first")  # Success has meant that it is subscribed.
         self.act("test")
         self.expect_status(state="running", source="api", taken=1, delivered=1)
+        self.assertEqual(self.act("try", topic="out/a", payload="x")["outcome"], "sent")
+        self.assertIn("Nothing is skipped", self.admin.problem("POST", ONE + "/skip", name="hook").detail)
         self.assertEqual(self.admin.get(ONE, name="hook")["definition"], self.options(url=self.shown_url()))
 
         self.act("pause")
@@ -40,7 +42,8 @@ class Life:
         self.admin.publish("out/a", "anew")
         self.expect_status(state="running", taken=1, delivered=1)
         self.assertEqual((self.hook.payloads(), self.letters(), self.alarms()), ([b"first", b"other/a", b"anew"], [], []))
-        self.assertEqual([one for one in self.admin.routes() - self.admin.used if "connectors" in one[1]], [])
+        unused = [one for one in self.admin.routes() - self.admin.used if "connectors" in one[1]]
+        self.assertEqual(unused, [("POST", ONE + "/skip")])  # test_bad_messages has its success.
 
 
 class OneNode(Life, SteeredNode):

@@ -42,8 +42,7 @@ class Imported(ConnectorTest):
 
         godwit.start()
         self.assertTrue(godwit.events("connectors_without_storage"))
-        for name in ("head-office", "head-office-2", "head-office-3"):
-            godwit.wait_until_up(name)
+        godwit.wait_until_up("head-office")
         here, there = self.client(godwit.port), self.client(ports["tcp"], user_name="site", password=PASSWORD.encode())
         no_local = 4
         for client in (here, there):

@@ -49,7 +49,7 @@ class Refusals(BadRemoteTest):
         self.start(Steered(lambda message: codes.pop(message.payload, 0)))
         self.send("a topic format nobody quota b c")
         self.expect("a nobody quota b c", dead="topic format")
-        self.godwit.wait_for_error("far", "refuses a message to out/quota")
+        self.godwit.wait_for_error("far", "to out/quota waits")
 
     def test_messages_that_end_each_connection_become_dead_letters(self):
         self.start(Steered(lambda message: CLOSE if b"bad" in message.payload else 0), protocol="3.1.1")
@@ -73,7 +73,7 @@ class Refusals(BadRemoteTest):
         self.start(Steered(lambda message: disconnect(0x80) if len(self.far.seen) <= 3 else 0), timeout_seconds=2)
         self.send("a")
         self.expect("a")
-        self.godwit.wait_for_error("far", "all of them wait")
+        self.godwit.wait_for_error("far", "to out/a waits")
 
     def test_one_missing_puback_is_noticed(self):
         codes = {b"c": None}

@@ -136,7 +136,7 @@ class ExactlyOnce(PostgresqlTest):
         self.start(through=proxy, timeout_seconds=600)
         client = self.client(self.godwit.port)
         for first, qos in [(0, 1), (2, 0)]:
-            proxy.hang(only_answers=True)
+            proxy.hang_after(b"commit\0")
             client.publish(*numbered([first])[0], qos=qos)
             self.expect(range(first + 1))
             self.godwit.wait(lambda: proxy.swallowed, "the reply")
@@ -146,7 +146,7 @@ class ExactlyOnce(PostgresqlTest):
             self.expect(range(first + 2))
             self.godwit.wait(lambda: self.godwit.figure("db", "delivered_total") >= first + 2, "the next reply")
             proxy.swallowed = 0
-        proxy.hang(only_answers=True)
+        proxy.hang_after(b"commit\0")
         self.godwit.publish(numbered([4]))
         self.expect(range(5))
         self.godwit.kill()

@@ -126,4 +126,5 @@ VERIFYING_KEY = PASSWORD | {"byte-order-mark": warned("byte order mark"), "cr": 
 
 LIST = TEXT | {"empty": ANOTHER_GOOD_FILE} | each("quotes joined-lines truncated wrong-kind", refused(r"\d: \w"))
 PASSWORDS = LIST | PRIVATE | {"quoted-name": kept("quot")}
+HEADERS = TEXT | PRIVATE | each("quotes truncated no-break-space wrong-kind", refused("header"))
 SHARED_KEYS = PASSWORDS | {"joined-lines": kept(":1: .*joined"), "no-break-space": READ, "truncated": ANOTHER_GOOD_FILE}

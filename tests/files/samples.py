@@ -39,6 +39,7 @@ class Samples:
             "ca": authority.certificate, "certificate": own.certificate, "key": own.key, "crl": authority.revocation_list(),
             "public-key": str(self.signer.write_pem(folder / "public")), "secret": save(folder / "secret", SECRET + "\n"),
             "passwords": str(folder / "passwords"), "tokens": str(folder / "tokens"),
+            "headers": save(folder / "headers", f"X-Fleet-Secret-Of-This-Site: {SECRET}\n"),
             "token": save(folder / "token", self.tokens[0] + "\n"),
             "rules": save(folder / "rules", "deny everyone publish locked\nallow everyone any +\n"),
             "shared-keys": save(folder / "keys", "".join(f"{user}:{SHARED_KEY}\n" for user in USERS))}

@@ -74,6 +74,8 @@ class Connectors(OutboundTest):
             self.assertEqual(request.headers["Authorization"], f"Bearer {SECRET}" if cell.option == "token_file" else BASIC)
             if cell.option == "secret_file":
                 self.assert_signed(request, SECRET.encode())
+            if cell.option == "headers_file":
+                self.assertEqual(request.headers["X-Fleet-Secret-Of-This-Site"], SECRET)
 
         def prove(node, cells):
             self.publish(node)

@@ -29,6 +29,7 @@ client::ClientSettings settings_from(std::uint8_t choice) {
   settings.adopts_session = (choice & 4U) != 0;
   settings.limits.in_flight_max = kInFlightMax;
   settings.limits.receive_maximum = 2;
+  settings.limits.tolerates_excess = (choice & 0x80U) != 0;  // As a bridge has it.
   settings.limits.requests_max = kRequestsMax;
   settings.limits.codec.maximum_packet_size = kPacketMax;
   return settings;

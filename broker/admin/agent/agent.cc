@@ -66,12 +66,12 @@ std::string Agent::answer(std::string_view question) {
       dispatch<LookQuestion, SteerQuestion, ConnectionsQuestion, BacklogsQuestion, TraceStart,
                TraceRead, StatusQuestion, HistoryQuestion, RecordQuestion, ConfigurationQuestion,
                ReloadQuestion, LogLevelsQuestion, ContinueQuestion, ConnectorsQuestion,
-               TrialQuestion, FlappingQuestion, ListenersQuestion, OfShard<AddresseeQuestion>,
-               OfShard<HoldingQuestion>, OfShard<MarkQuestion>, OfShard<SessionsQuestion>,
-               OfShard<SubscribersQuestion>, OfShard<GroupsQuestion>, OfShard<WaitingQuestion>,
-               OfShard<QueuesQuestion>, OfShard<UserQuestion>, OfShard<PrefixQuestion>,
-               OfShard<TableQuestion>, OfShard<BlockersQuestion>, ExcludeQuestion>(
-          parse_as<Envelope>(question).value_or(Envelope()));
+               TrialQuestion, SampleQuestion, SkipQuestion, FlappingQuestion, ListenersQuestion,
+               OfShard<AddresseeQuestion>, OfShard<HoldingQuestion>, OfShard<MarkQuestion>,
+               OfShard<SessionsQuestion>, OfShard<SubscribersQuestion>, OfShard<GroupsQuestion>,
+               OfShard<WaitingQuestion>, OfShard<QueuesQuestion>, OfShard<UserQuestion>,
+               OfShard<PrefixQuestion>, OfShard<TableQuestion>, OfShard<BlockersQuestion>,
+               ExcludeQuestion>(parse_as<Envelope>(question).value_or(Envelope()));
   return text_of(json_of(body ? Envelope{.body = *std::move(body)}
                               : Envelope{std::string(body.error().kind.name), body.error().detail,
                                          body.error().kind.status}));
@@ -215,6 +215,22 @@ Outcome<TrialQuestion::Reply> Agent::reply_to(const TrialQuestion& question) {
                                  ? host_.connectors()->test(question.name)
                                  : fail(Error{"The node runs no connectors."});
   return tried ? std::nullopt : std::optional(tried.error().text);
+}
+
+Outcome<SampleReply> Agent::reply_to(const SampleQuestion& question) {
+  const auto tried = host_.connectors() != nullptr
+                         ? host_.connectors()->try_message(question.name, question.sample)
+                         : fail(Error{"the node runs no connectors"});
+  return tried ? SampleReply{{}, *tried} : SampleReply{tried.error().text};
+}
+
+Outcome<SkipReply> Agent::reply_to(const SkipQuestion& question) {
+  const std::unique_lock lock(trial_mutex_, std::try_to_lock);
+  if (!lock.owns_lock() || host_.connectors() == nullptr) {
+    return SkipReply{"the node is busy with a test or another skip, and skips nothing"};
+  }
+  const auto count = host_.connectors()->skip(question.name, question.first_id, question.count);
+  return count ? SkipReply{{}, *count} : SkipReply{count.error().text};
 }
 
 // --- the node ------------------------------------------------------------------------------------

@@ -11,6 +11,7 @@
 
 #include "broker/admin/agent/host.h"
 #include "broker/admin/agent/node_status.h"
+#include "broker/admin/agent/questions/connector_questions.h"
 #include "broker/admin/agent/shard_answers.h"
 #include "broker/admin/agent/trace_logs.h"
 #include "broker/admin/agent/visits.h"
@@ -65,6 +66,8 @@ class Agent {
   [[nodiscard]] Outcome<TraceReply> reply_to(const TraceRead& question);
   [[nodiscard]] Outcome<ConnectorsQuestion::Reply> reply_to(const ConnectorsQuestion& question);
   [[nodiscard]] Outcome<TrialQuestion::Reply> reply_to(const TrialQuestion& question);
+  [[nodiscard]] Outcome<SampleReply> reply_to(const SampleQuestion& question);
+  [[nodiscard]] Outcome<SkipReply> reply_to(const SkipQuestion& question);
   [[nodiscard]] Outcome<NodeFacts> reply_to(const StatusQuestion& question);
   [[nodiscard]] Outcome<HistoryQuestion::Reply> reply_to(const HistoryQuestion& question);
   [[nodiscard]] Outcome<RecordReply> reply_to(const RecordQuestion& question);

@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "broker/admin/agent/questions.h"
+#include "broker/admin/agent/questions/questions.h"
 
 namespace godwit::admin {
 

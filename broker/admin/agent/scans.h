@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/admin/agent/questions.h"
+#include "broker/admin/agent/questions/questions.h"
 #include "broker/admin/agent/visits.h"
 
 namespace godwit::admin {

@@ -4,8 +4,8 @@
 // Only threads that may block use it.
 #pragma once
 
+#include "broker/admin/agent/questions/shard_questions.h"
 #include "broker/admin/agent/scans.h"
-#include "broker/admin/agent/shard_questions.h"
 
 namespace godwit::admin {
 

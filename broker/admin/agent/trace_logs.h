@@ -10,7 +10,7 @@
 #include <string>
 
 #include "broker/admin/agent/problem.h"
-#include "broker/admin/agent/questions.h"
+#include "broker/admin/agent/questions/questions.h"
 
 namespace godwit::admin {
 

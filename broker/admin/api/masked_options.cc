@@ -22,18 +22,31 @@ bool has_quoted_text(std::string_view sql) {
   });
 }
 
+// The `body` of a webhook is one of three words, but that of an authenticator is any text.
+bool is_form_of_body(std::string_view rest) {
+  return std::ranges::any_of(std::array{R"( = "envelope")", R"( = "payload")", R"( = "lines")"},
+                             [&](const char* form) { return rest.starts_with(form); });
+}
+
 }  // namespace
 
 std::string masked_definition(const std::string& definition) {
   Json options = Json::parse(definition, nullptr, false);
-  if (!options.contains("url") || !options["url"].is_string()) {
+  if (!options.is_object()) {
     return definition;
   }
-  const auto url = options["url"].get<std::string>();
-  const std::size_t path = url.find_first_of("/?", url.find("://") + 3);
-  options["url"] = path == std::string::npos ? url : url.substr(0, path) + kMaskedPath;
-  if (options.contains("statement") && has_quoted_text(text_of(options["statement"]))) {
-    options["statement"] = "***";
+  if (options.contains("url") && options["url"].is_string()) {
+    const auto url = options["url"].get<std::string>();
+    const std::size_t path = url.find_first_of("/?", url.find("://") + 3);
+    options["url"] = path == std::string::npos ? url : url.substr(0, path) + kMaskedPath;
+  }
+  for (const char* sql : {"statement", "select"}) {
+    if (options.contains(sql) && has_quoted_text(text_of(options[sql]))) {
+      options[sql] = "***";
+    }
+  }
+  if (options.contains("headers")) {
+    options["headers"] = Json::array({"***"});
   }
   return text_of(options);
 }
@@ -45,7 +58,8 @@ bool is_masked(const std::string& definition) {
                ? options.at(name).get<std::string>()
                : "";
   };
-  return text("url").ends_with(kMaskedPath) || text("statement") == "***";
+  return text("url").ends_with(kMaskedPath) || text("statement") == "***" ||
+         text("select") == "***";
 }
 
 std::string masked_configuration(std::string_view toml) {
@@ -54,9 +68,11 @@ std::string masked_configuration(std::string_view toml) {
   for (std::string_view line; lines.next(line); masked += '\n') {
     const std::string_view option = line.substr(0, line.find(" = "));
     const std::string_view rest = line.substr(option.size());
-    const bool is_harmless =
-        rest.empty() || rest.starts_with(R"( = "")") || rest.starts_with(" = []") ||
-        ((option == "query" || option == "statement") && !has_quoted_text(rest));
+    const bool is_harmless = rest.empty() || rest.starts_with(R"( = "")") ||
+                             rest.starts_with(" = []") ||
+                             ((option == "query" || option == "statement" || option == "select") &&
+                              !has_quoted_text(rest)) ||
+                             is_form_of_body(rest);
     if (!may_hold_key(option) || is_harmless) {
       masked += line;
     } else {

@@ -8,10 +8,12 @@ namespace godwit::admin {
 
 // Takes the name of an option without its section.
 [[nodiscard]] constexpr bool may_hold_key(std::string_view option) {
-  return option.ends_with("url") || option == "body" || option == "query" || option == "statement";
+  return option.ends_with("url") || option == "body" || option == "query" ||
+         option == "statement" || option == "select" || option == "headers";
 }
 
-// Masks the path and the query of a connector's `url`, and a `statement` that has quoted text.
+// Masks the path and the query of a connector's `url`, its `headers`, and a `statement` or `select`
+// that has quoted text.
 [[nodiscard]] std::string masked_definition(const std::string& definition);
 // To store such a definition would lose what is masked.
 [[nodiscard]] bool is_masked(const std::string& definition);

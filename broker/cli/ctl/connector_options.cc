@@ -27,7 +27,8 @@ bool add_option_pair(const std::string& word, admin::Json& options) {
   const std::string text = word.substr(equals + 1);
   const admin::Json parsed = admin::parse_json(text).value_or(admin::Json());
   admin::Json& value = options[name];
-  if (!parsed.is_array() && (name == "out" || name == "in" || name == "parameters")) {
+  if (!parsed.is_array() && (name == "out" || name == "in" || name == "parameters" ||
+                             name == "topics" || name == "headers")) {
     value = value.is_array() ? value : admin::Json::array();
     value.push_back(text);
   } else {

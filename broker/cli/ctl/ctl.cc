@@ -106,7 +106,7 @@ Result<admin::Json, ApiFailure> send_route(const RunningNode& node, const admin:
     } else if (place == admin::Route::Place::kQuery && text.size() <= kQueryTextBytesMax) {
       query += pair;
     } else if (parameter.type == kObject) {
-      body[name] = admin::json_of(admin::ObjectText{text});
+      body[name] = admin::parse_json(text).value_or(admin::Json(text));
     } else if (parameter.type == kFlag) {
       body[name] = text == "true";
     } else if (const auto number = whole_number_in(text); number && parameter.type == kNumber) {

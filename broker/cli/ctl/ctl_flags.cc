@@ -33,7 +33,7 @@ constexpr std::array kNouns{
     Noun{"rules", "List or change access rules"},
     Noun{"bans", "Keep clients out, or let them in again"},
     Noun{"flapping", "See who is banned for connecting too often, or lift such a ban"},
-    Noun{"connectors", "Look at connectors, or define, pause, test or remove one"},
+    Noun{"connectors", "Look at connectors, or define, pause, test, unblock or remove one"},
     Noun{"dead", "List dead letters, give them back to their sessions, or discard them"},
     Noun{"config", "Show or reload the configuration of running nodes"},
     Noun{"log", "Show or set log levels"},
@@ -51,6 +51,11 @@ std::string ctl_placeholder_of(const admin::Parameter& parameter) {
     return choices;
   }
   return parameter.type == admin::Parameter::Type::kNumber ? "N" : "TEXT";
+}
+
+// The one argument of a command that may come from standard input.
+bool is_content(const admin::Parameter& parameter) {
+  return parameter.name == "payload" || parameter.name == "password" || parameter.name == "options";
 }
 
 class CtlSubcommand final : public Subcommand {
@@ -117,18 +122,16 @@ class CtlSubcommand final : public Subcommand {
     CLI::App& leaf = add_leaf(words.size() == 1 ? app_ : noun(words.front()), words.back(),
                               route.summary, &route);
     leaf.add_flag("--json", command_.json, "Print JSON for scripts");
-    const bool has_pages =
-        std::ranges::count(route.parameters, "cursor", &admin::Parameter::name) > 0;
     for (const admin::Parameter& parameter : route.parameters) {
       if (parameter.name == "payload_base64" || parameter.name == "users" ||
           parameter.name == "more") {
         continue;  // The command has --encoding for the first, and makes the others from a file.
       }
-      if (parameter.is_private) {
+      if (is_content(parameter)) {
         leaf.add_flag("--stdin", command_.from_standard_input,
                       "Read the " + std::string(parameter.name) + " from standard input");
       }
-      if (parameter.type == admin::Parameter::Type::kObject) {
+      if (parameter.name == "options") {
         leaf.add_option(
                 "options", command_.options,
                 "Each is OPTION=VALUE or a JSON object. Repeat out, in and parameters for a list")
@@ -141,8 +144,7 @@ class CtlSubcommand final : public Subcommand {
       }
       // Other users could read a password among the arguments of a process.
       if (parameter.name != "cursor" && parameter.name != "password") {
-        leaves_.back().options.emplace_back(parameter.name,
-                                            add_parameter(leaf, parameter, has_pages));
+        leaves_.back().options.emplace_back(parameter.name, add_parameter(leaf, route, parameter));
       }
     }
     add_user_flags(leaf, route.command);
@@ -173,8 +175,10 @@ class CtlSubcommand final : public Subcommand {
     }
   }
 
-  static CLI::Option* add_parameter(CLI::App& leaf, const admin::Parameter& parameter,
-                                    bool has_pages) {
+  static CLI::Option* add_parameter(CLI::App& leaf, const admin::Route& route,
+                                    const admin::Parameter& parameter) {
+    const bool has_pages =
+        std::ranges::count(route.parameters, "cursor", &admin::Parameter::name) > 0;
     const std::string name(parameter.name);
     std::string help(parameter.help);
     help += has_pages && name == "limit" ? "; 0 lists all" : "";
@@ -182,7 +186,8 @@ class CtlSubcommand final : public Subcommand {
     if (parameter.type == admin::Parameter::Type::kFlag) {
       return leaf.add_flag(ctl_flag_of(name), std::as_const(help));
     }
-    const bool is_argument = parameter.is_required || parameter.is_private;
+    const bool is_argument =
+        parameter.is_required || (is_content(parameter) && route.command != "connectors try");
     return leaf.add_option(is_argument ? name : ctl_flag_of(name), CLI::callback_t(), help)
         ->type_name(ctl_placeholder_of(parameter))
         ->required(parameter.is_required);

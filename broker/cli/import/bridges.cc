@@ -8,6 +8,7 @@
 #include "base/encoding/plain_text.h"
 #include "broker/config/sources/value.h"
 #include "broker/connector/checks.h"
+#include "broker/connector/routes.h"
 
 namespace godwit::cli {
 namespace {
@@ -40,17 +41,13 @@ struct BridgeRemark {
   std::string_view as_godwit = "false";  // This value makes Mosquitto behave like Godwit.
 };
 constexpr BridgeRemark kBridgeRemarks[] = {
-    {" cleansession local_cleansession ", NoteKind::kDiffers, "both sessions are always kept"},
     {" notifications notifications_local_only notification_topic ", NoteKind::kLeftOut,
      "no state is published; see `godwit ctl connectors list` and godwit_connector_up"},
     {" start_type idle_timeout threshold ", NoteKind::kDiffers,
      "a connector stays connected until it is paused", "automatic"},
-    {" try_private ", NoteKind::kNotNeeded, "MQTT 5.0 prevents echoes"},
     {" round_robin ", NoteKind::kLeftOut, "a connector has one address"},
     {" local_clientid local_username local_password ", NoteKind::kAllowsMore,
      "a connector has no local login, so no rules of a user restrict it"},
-    {" bridge_insecure ", NoteKind::kDiffers,
-     "the name in the remote broker's certificate is always checked"},
     {" bridge_tls_version bridge_require_ocsp bridge_ciphers bridge_ciphers_tls1.3 ",
      NoteKind::kAllowsMore,
      "a connector takes TLS 1.2 and 1.3 with the usual ciphers, without OCSP", "tlsv1.2"},
@@ -59,17 +56,11 @@ constexpr BridgeRemark kBridgeRemarks[] = {
      NoteKind::kLeftOut, "a connector has no such option"},
 };
 
-// A word may stand in quotes. A # begins a comment, except in the first word.
+// A # begins a comment, except in the first word.
 std::vector<std::string> bridge_words(std::string_view text) {
   std::vector<std::string> words;
   while (!text.empty() && (words.empty() || !text.starts_with('#'))) {
-    const std::size_t end = text.starts_with('"') ? text.find('"', 1) : std::string_view::npos;
-    if (end == std::string_view::npos) {
-      words.emplace_back(take_first_word(text));
-    } else {
-      words.emplace_back(text.substr(1, end - 1));
-      text = without_blanks_around(text.substr(end + 1));
-    }
+    words.emplace_back(connector::take_word(text));
   }
   return words;
 }
@@ -90,20 +81,11 @@ std::string unused_connector_name(std::string_view wanted, const Connectors& oth
   return name;
 }
 
-// Says whether what one part carries out overlaps what another carries in, below their prefixes.
-bool parts_overlap(const Connectors& parts, std::string connector::Definition::*prefix) {
-  for (const connector::Definition& sender : parts) {
-    connector::Definition both;
-    for (const connector::Definition& part : parts) {
-      for (const std::string& filter : &part == &sender ? part.out : part.in) {
-        (&part == &sender ? both.out : both.in).push_back(part.*prefix + filter);
-      }
-    }
-    if (connector::overlaps(both)) {
-      return true;
-    }
-  }
-  return false;
+bool is_yes(std::string_view word) { return word == "true" || word == "1"; }
+
+// Returns the word as a route of `topics` has it.
+std::string route_word(const std::string& word) {
+  return word.empty() || word.find_first_of(" \t") != std::string::npos ? '"' + word + '"' : word;
 }
 
 // Fails if a value is outside the bounds of its option.
@@ -131,9 +113,14 @@ Result<std::string> connector_table(const connector::Definition& definition) {
 class BridgeTranslator {
  public:
   // `earlier` holds the connectors of the bridges before this one.
-  BridgeTranslator(MosquittoConf& conf, const Directive& connection, Connectors earlier)
+  BridgeTranslator(MosquittoConf& conf, const Directive& connection, Connectors earlier,
+                   bool queues_qos0)
       : conf_(conf), connection_(connection), all_(std::move(earlier)) {
-    shared_.connectors.emplace_back();
+    config_.connectors.push_back({.name = {},
+                                  .queue_qos0 = queues_qos0,
+                                  .tries_max = 3,
+                                  .copy_retained = true,
+                                  .try_private = true});
   }
 
   void read(const Directive& line) {
@@ -151,8 +138,6 @@ class BridgeTranslator {
       password_ = line.value;
     } else if (line.name == "restart_timeout") {
       set(line, "pause_seconds_max", words.at(words.size() > 1 ? 1 : 0));
-    } else if (line.name == "bridge_outgoing_retain") {
-      shared().retain = words.front() == "true" || words.front() == "1";
     } else if (line.name == "bridge_protocol_version") {
       read_protocol(line, words.front());
     } else if (line.name == "bridge_tls_use_os_certs") {
@@ -161,7 +146,7 @@ class BridgeTranslator {
       ca_folder_ = &line;
     } else if (line.name == "bridge_psk" || line.name == "bridge_identity") {
       give_up(line, "is for pre-shared keys, which a connector lacks");
-    } else {
+    } else if (!read_switch(line, is_yes(words.front()))) {
       remark(line, words.front());
     }
   }
@@ -169,28 +154,25 @@ class BridgeTranslator {
   // Adds the bridge to `all` and `result`, or says why it is left out.
   void finish(Connectors& all, ImportedBridges& result, ImportNotes& notes) {
     choose_url();
-    prevent_echoes();
-    const std::string name = unused_connector_name(connection_.value, all_);
-    shared().password_file = password_.empty() ? "" : fmt::format("godwit.{}.password", name);
-    std::string tables;
-    for (std::size_t part = 0; part < parts_.size() && obstacle_.empty(); ++part) {
-      tables += add_part(part);
-    }
+    choose_sessions();
+    ours().name = unused_connector_name(connection_.value, all_);
+    ours().password_file = password_.empty() ? "" : fmt::format("godwit.{}.password", ours().name);
+    const std::string tables = obstacle_.empty() ? table() : "";
     if (!obstacle_.empty()) {
       return notes.add(NoteKind::kLeftOut, connection_.place,
                        fmt::format("the bridge `{}`: {}", connection_.value, obstacle_));
     }
-    notes.add(NoteKind::kDiffers, connection_.place, summary(name));
+    notes.add(NoteKind::kDiffers, connection_.place, summary());
     notes.add(notes_);
     all = all_;
     result.tables += tables;
     if (!password_.empty()) {
-      result.password_files.emplace_back(shared().password_file, password_ + '\n');
+      result.password_files.emplace_back(ours().password_file, password_ + '\n');
     }
   }
 
  private:
-  connector::Definition& shared() { return shared_.connectors.front(); }
+  connector::Definition& ours() { return config_.connectors.front(); }
 
   void note(NoteKind kind, const Directive& line, std::string_view why) {
     notes_.add(kind, line.place, fmt::format("{}: {}", line.name, why));
@@ -215,7 +197,7 @@ class BridgeTranslator {
     config::Setting setting;
     setting.value = config::Untyped{*text};
     if (const auto value = config::to_option_value(option, setting)) {
-      option.field.write(shared_, 0, *value);
+      option.field.write(config_, 0, *value);
     } else {
       give_up(line, value.error().text);
     }
@@ -231,9 +213,32 @@ class BridgeTranslator {
     note(NoteKind::kAllowsMore, line, kWhyUnknownOption);
   }
 
+  // Returns false if the line is none of these switches.
+  bool read_switch(const Directive& line, bool is_on) {
+    if (line.name == "bridge_outgoing_retain") {
+      ours().retain = is_on;
+    } else if (line.name == "try_private") {
+      ours().try_private = is_on;
+    } else if (line.name == "cleansession") {
+      is_remote_clean_ = is_on;
+    } else if (line.name == "local_cleansession") {
+      is_local_clean_ = is_on;
+    } else if (line.name == "bridge_insecure") {
+      ours().check_host_name = !is_on;
+      if (is_on) {
+        note(NoteKind::kDiffers, line,
+             "it becomes check_host_name = false, of which each start warns: anybody with a "
+             "certificate of the same authority can pose as the remote broker");
+      }
+    } else {
+      return false;
+    }
+    return true;
+  }
+
   void read_protocol(const Directive& line, std::string_view version) {
     if (version == "mqttv50" || version == "mqttv311") {
-      shared().protocol = version == "mqttv50" ? "5.0" : "3.1.1";
+      ours().protocol = version == "mqttv50" ? "5.0" : "3.1.1";
     } else {
       note(NoteKind::kDiffers, line, "the connector tries MQTT 5.0, and then 3.1.1");
     }
@@ -262,87 +267,65 @@ class BridgeTranslator {
         words[2].find_first_not_of("012") != std::string::npos) {
       return give_up(line, "must be PATTERN [in|out|both [QOS [LOCAL_PREFIX REMOTE_PREFIX]]]");
     }
-    if (++topic_lines_ > config::kTextsMax) {
+    if (ours().topics.size() == config::kTextsMax) {
       return give_up(line, fmt::format("is one of more than {}", config::kTextsMax));
     }
-    auto part = std::ranges::find_if(parts_, [&](const connector::Definition& one) {
-      return one.local_prefix == words[3] && one.remote_prefix == words[4];
-    });
-    if (part == parts_.end()) {
-      part = parts_.insert(part, {.name = {}, .local_prefix = words[3], .remote_prefix = words[4]});
+    std::string route =
+        fmt::format("{} {} {}", route_word(words[0]), direction, words[2].empty() ? "0" : words[2]);
+    if (!words[3].empty() || !words[4].empty()) {
+      route += fmt::format(" {} {}", route_word(words[3]), route_word(words[4]));
     }
-    if (direction != "in") {
-      part->out.push_back(words[0]);
-    }
-    if (direction != "out") {
-      part->in.push_back(words[0]);
-    }
-    if (words[2] != "1") {
-      note(NoteKind::kDiffers, line,
-           "messages of QoS 1 and 2 cross at QoS 1, so some may come twice");
+    ours().topics.push_back(std::move(route));
+    if (words[2] == "2") {
+      note(NoteKind::kDiffers, line, "messages of QoS 2 cross at QoS 1, so some may come twice");
     }
   }
 
   void choose_url() {
-    const bool has_ca_file = !shared().ca_file.empty();
+    const bool has_ca_file = !ours().ca_file.empty();
     if (has_ca_file && (trusts_system_ || ca_folder_ != nullptr)) {
       note(NoteKind::kDiffers, connection_, "only the authorities in bridge_cafile are trusted");
     } else if (ca_folder_ != nullptr && ca_folder_->value != "/etc/ssl/certs" &&
                ca_folder_->value != "/etc/ssl/certs/") {
       give_up(*ca_folder_, "is not read; join its certificates into a bridge_cafile");
     }
-    if (address_.empty() || parts_.empty()) {
+    if (address_.empty() || ours().topics.empty()) {
       give_up(connection_, "needs an address and a topic");
     }
     const bool has_tls = has_ca_file || trusts_system_ || ca_folder_ != nullptr;
-    shared().url = (has_tls ? "mqtts://" : "mqtt://") + address_;
+    ours().url = (has_tls ? "mqtts://" : "mqtt://") + address_;
   }
 
-  void prevent_echoes() {
-    if (shared().protocol != "5.0" &&
-        (std::ranges::any_of(parts_, connector::overlaps) ||
-         parts_overlap(parts_, &connector::Definition::remote_prefix))) {
-      shared().protocol = "5.0";
-      note(NoteKind::kDiffers, connection_,
-           "some topics go both ways, so the remote broker has to speak MQTT 5.0");
+  void choose_sessions() {
+    const bool is_local_clean = is_local_clean_.value_or(is_remote_clean_);
+    ours().clean_session = is_remote_clean_ && is_local_clean;
+    if (is_remote_clean_ && !is_local_clean) {
+      ours().session_expiry_seconds = 0;
+    } else if (is_local_clean && !is_remote_clean_) {
+      note(NoteKind::kDiffers, connection_, "the local session is kept, as the remote one is");
     }
-    if (parts_overlap(parts_, &connector::Definition::local_prefix)) {
-      note(NoteKind::kAllowsMore, connection_,
-           "what comes in by one of its connectors may go out again by another");
-    }
+    // The echo does no more harm than it does to Mosquitto.
+    ours().try_private =
+        ours().protocol != "5.0" && (ours().try_private || connector::Routes(ours()).overlap());
   }
 
-  // Returns the table of the part.
-  std::string add_part(std::size_t number) {
-    connector::Definition part = shared();
-    part.name = unused_connector_name(connection_.value, all_);
-    part.out = parts_[number].out;
-    part.in = parts_[number].in;
-    part.local_prefix = parts_[number].local_prefix;
-    part.remote_prefix = parts_[number].remote_prefix;
-    // No part may keep the id, because its remote session has the subscriptions of all parts.
-    if (parts_.size() > 1 && !part.client_id.empty()) {
-      part.client_id += fmt::format("-{}", number + 1);
-    }
-    const auto table = connector_table(part);
-    if (!table) {
-      obstacle_ = table.error().text;
-    } else if (const auto flaws = connector::flaws_of(part, all_); !flaws.empty()) {
+  std::string table() {
+    const auto text = connector_table(ours());
+    if (!text) {
+      obstacle_ = text.error().text;
+    } else if (const auto flaws = connector::flaws_of(ours(), all_); !flaws.empty()) {
       obstacle_ = fmt::format("connector.{}: {}", flaws.front().option, flaws.front().text);
     } else if (all_.size() == config::kSectionInstancesMax) {
       obstacle_ = fmt::format("a file has at most {} connectors", config::kSectionInstancesMax);
     }
-    all_.push_back(std::move(part));
-    return table.value_or("");
+    all_.push_back(ours());
+    return text.value_or("");
   }
 
-  std::string summary(std::string_view name) {
-    const bool is_split = parts_.size() > 1;
+  std::string summary() {
     return fmt::format(
-        "the bridge `{}` is the connector `{}`{}. {}", connection_.value, name,
-        is_split ? fmt::format(" and {} more, one for each pair of prefixes", parts_.size() - 1)
-                 : "",
-        is_split || shared().client_id.empty()
+        "the bridge `{}` is the connector `{}`. {}", connection_.value, ours().name,
+        ours().client_id.empty()
             ? "The client id changes, so what waits for Mosquitto at the remote broker stays there"
             : "It has the same client id, so stop Mosquitto first");
   }
@@ -350,9 +333,9 @@ class BridgeTranslator {
   MosquittoConf& conf_;
   const Directive& connection_;
   Connectors all_;
-  config::Config shared_;  // Its one connector has what all parts share.
-  Connectors parts_;       // Each has the filters of one pair of prefixes.
-  std::size_t topic_lines_ = 0;
+  config::Config config_;  // It has one connector.
+  bool is_remote_clean_ = false;
+  std::optional<bool> is_local_clean_;
   std::string address_;
   std::string password_;
   const Directive* ca_folder_ = nullptr;
@@ -366,8 +349,15 @@ class BridgeTranslator {
 ImportedBridges import_bridges(MosquittoConf& conf, ImportNotes& notes) {
   ImportedBridges result;
   Connectors all;
+  const bool queues_qos0 = conf.take_flag("queue_qos0_messages");
+  if (queues_qos0) {
+    result.tables = "\n[[queue]]\nclient_id = \"*\"\nqueue_qos0 = true\n";
+    notes.add(NoteKind::kDiffers, {},
+              "queue_qos0_messages: a persistent session gets such messages at QoS 1, and only for "
+              "subscriptions at QoS 1 or 2");
+  }
   for (const std::vector<const Directive*>& lines : conf.take_bridges()) {
-    BridgeTranslator translator(conf, *lines.front(), all);
+    BridgeTranslator translator(conf, *lines.front(), all, queues_qos0);
     for (const Directive* line : std::span(lines).subspan(1)) {
       translator.read(*line);
     }
@@ -375,8 +365,8 @@ ImportedBridges import_bridges(MosquittoConf& conf, ImportNotes& notes) {
   }
   if (!all.empty()) {
     notes.add(NoteKind::kDiffers, {},
-              "a connector publishes no state below $SYS, does not send out messages that were "
-              "retained before it began, and refuses matching publishes while its queue is full");
+              "a connector publishes no state below $SYS, and refuses matching publishes while its "
+              "queue is full");
   }
   return result;
 }

@@ -10,7 +10,9 @@
 #include "broker/config/checks/check_rates.h"
 #include "broker/config/listener_kind.h"
 #include "broker/connector/checks.h"
+#include "broker/connector/selection/selection.h"
 #include "broker/login/checks.h"
+#include "broker/mqtt/text/connector_names.h"
 #include "cluster/peer/wire/hello.h"
 
 namespace godwit::config {
@@ -221,6 +223,17 @@ class ConfigChecker {
     for (std::size_t at = 0; at < all.size(); ++at) {
       for (const outbound::Flaw& flaw : connector::flaws_of(all[at], all.first(at))) {
         report(fmt::format("connector.{}", flaw.option), at, flaw.text);
+      }
+      if (const auto flaw = selection::flaw_of(all[at])) {
+        report("connector.select", at, flaw->text);
+      }
+    }
+    for (std::size_t at = 0; at < config_.stamps.size(); ++at) {
+      const std::string& filter = config_.stamps[at].filter;
+      if (const auto error = mqtt::TopicFilter::check(filter, {})) {
+        report("stamp.filter", at, fmt::format("is no topic filter: {}", mqtt::explain(*error)));
+      } else if (filter.starts_with("$share/") || filter.starts_with(mqtt::kDeadPrefix)) {
+        report("stamp.filter", at, "must not be shared or below $dead/");
       }
     }
   }

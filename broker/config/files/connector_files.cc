@@ -21,7 +21,11 @@ ConnectorFindings check_connector_files(const Config& config, const Origins& ori
       found.problems.push_back(
           {origins.place("connector." + std::string(flaw.option), at) + ": " + flaw.text});
     }
-    for (const outbound::Flaw& doubt : credentials ? credentials->doubts : reader::Flaws()) {
+    reader::Flaws doubts = connector::doubts_about(definition);
+    if (credentials) {
+      doubts.insert(doubts.end(), credentials->doubts.begin(), credentials->doubts.end());
+    }
+    for (const outbound::Flaw& doubt : doubts) {
       found.doubts.push_back("connector " + definition.name + ": " + doubt.sentence());
     }
   }

@@ -53,8 +53,14 @@ inline constexpr std::string_view kChoices<DefaultThreads>[] = {"few", "auto"};
 template <>
 inline constexpr std::string_view kChoices<front::BeatMode>[] = {"auto", "fixed", "off"};
 template <>
-inline constexpr std::string_view kChoices<connector::Kind>[] = {"mqtt", "webhook", "postgresql",
-                                                                 "kafka", "rabbitmq"};
+inline constexpr std::string_view kChoices<connector::Kind>[] = {"mqtt",  "webhook",  "postgresql",
+                                                                 "kafka", "rabbitmq", "local"};
+template <>
+inline constexpr std::string_view kChoices<connector::Body>[] = {"envelope", "payload", "lines"};
+template <>
+inline constexpr std::string_view kChoices<connector::Signature>[] = {"godwit", "standard"};
+template <>
+inline constexpr std::string_view kChoices<connector::StartAt>[] = {"auto", "oldest", "end"};
 template <>
 inline constexpr std::string_view kChoices<connector::WhenFull>[] = {"refuse", "drop_oldest"};
 template <>
@@ -68,6 +74,7 @@ OptionValue to_value(const Field& field) {
   } else if constexpr (std::is_same_v<Field, Duration>) {
     return std::int64_t{std::chrono::duration_cast<std::chrono::seconds>(field).count()};
   } else if constexpr (std::is_enum_v<Field>) {
+    static_assert(std::size(kChoices<Field>) > 1, "kChoices lacks this enumeration");
     return std::string(kChoices<Field>[static_cast<std::size_t>(field)]);
   } else {
     return static_cast<std::int64_t>(field);

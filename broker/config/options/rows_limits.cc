@@ -308,6 +308,20 @@ constexpr std::array kLimitRows = {
         .help = "Keeps each message that such a queue drops as a dead letter.",
         .field = OPTION_FIELD(config.queues.at(instance).limits.dead_letters),
     },
+    Option{
+        .name = "queue.queue_qos0",
+        .type = OptionType::kBoolean,
+        .help = "The queue of such a persistent session takes QoS 0 too, up to half of its limits, "
+                "and delivers it at QoS 1.",
+        .field = OPTION_FIELD(config.queues.at(instance).limits.queues_qos0),
+    },
+    Option{
+        .name = "stamp.filter",
+        .type = OptionType::kText,
+        .help = "Messages that match this topic filter get the user properties godwit-client, "
+                "godwit-user and godwit-time.",
+        .field = OPTION_FIELD(config.stamps.at(instance).filter),
+    },
 };
 
 constexpr std::int64_t kRateBytesMax = std::int64_t{1} << 30U;

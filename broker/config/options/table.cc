@@ -123,6 +123,11 @@ constexpr std::array kSections = {
             .resize = [](Config& config, std::size_t count) { config.connectors.resize(count); },
             .size = [](const Config& config) { return config.connectors.size(); },
             .reloadable = true},
+    Section{.name = "stamp",
+            .help = "Says in user properties who has published a message, `[[stamp]]` for each "
+                    "filter: see `docs/connectors/select.md`.",
+            .resize = [](Config& config, std::size_t count) { config.stamps.resize(count); },
+            .size = [](const Config& config) { return config.stamps.size(); }},
     Section{.name = "connectors", .help = "What the API may define, and the dead letters."},
 };
 

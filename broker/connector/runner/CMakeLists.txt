@@ -1,7 +1,7 @@
 add_room(runner
-  SOURCES carrier.cc kinds.cc link.cc runner.cc start_mark.cc trial.cc
-  HEADERS board.h carrier.h kinds.h link.h runner.h start_mark.h surroundings.h trial.h
-  MAY_USE base os mqtt crypto client net outbound reader connector
+  SOURCES board.cc carrier.cc kinds.cc link.cc runner.cc sample.cc start_mark.cc trial.cc
+  HEADERS board.h carrier.h kinds.h link.h runner.h sample.h start_mark.h surroundings.h trial.h
+  MAY_USE base os mqtt crypto client net outbound reader connector selection
   PACKAGES fmt::fmt)
 
 # A kind whose option is off has no room.

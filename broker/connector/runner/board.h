@@ -1,9 +1,13 @@
 // On its Board a connector shows how it is doing. It outlives the connector's threads on one node.
+// The administration leaves its order to skip messages here.
+//
 // Thread: any.
 #pragma once
 
+#include <condition_variable>
 #include <cstdint>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -15,6 +19,11 @@
 namespace godwit::runner {
 
 enum class State : std::uint8_t { kStarting, kRunning, kRetrying, kBlocked, kPaused };
+
+struct Skip {
+  std::string first_id;
+  std::uint32_t count = 1;
+};
 
 class Board {
  public:
@@ -36,7 +45,20 @@ class Board {
     status.last_error = error_;
     status.last_error_milliseconds = error_milliseconds_;
     status.received = static_cast<std::uint64_t>(tally_.received.read());
+    status.lag = static_cast<std::uint64_t>(tally_.lag.read());
+    status.first_id = first_id_;
+    status.first_topic = first_topic_;
   }
+  void name_first(std::string_view id, std::string_view topic) {
+    const std::lock_guard lock(mutex_);
+    first_id_ = id;
+    first_topic_ = topic;
+  }
+
+  // Blocks until the connector's thread has carried the order out, for ten seconds at most.
+  [[nodiscard]] Result<std::uint32_t> order(Skip skip);
+  [[nodiscard]] std::optional<Skip> take_order();
+  void report(Result<std::uint32_t> skipped);
 
  private:
   connector::Tally tally_;
@@ -44,6 +66,14 @@ class Board {
   State state_ = State::kStarting;
   std::string error_;
   std::uint64_t error_milliseconds_ = 0;
+  std::string first_id_;
+  std::string first_topic_;
+  bool has_caller_ = false;
+  std::optional<Skip> order_;
+  std::optional<Result<std::uint32_t>> report_;
+  std::uint64_t orders_ = 0;
+  std::uint64_t taken_order_ = 0;
+  std::condition_variable reported_;
 };
 
 }  // namespace godwit::runner

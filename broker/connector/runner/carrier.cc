@@ -6,61 +6,138 @@
 #include "broker/access/crypto/kernel_random.h"
 #include "broker/connector/runner/kinds.h"
 #include "broker/connector/session/letter.h"
-#include "broker/connector/session/pauses.h"
 
 namespace godwit::runner {
+namespace {
+
+// While a message waits, the connector looks so often whether an operator wants to skip it.
+constexpr Duration kBoardPause = std::chrono::milliseconds(250);
+
+}  // namespace
 
 Carrier::Carrier(const Needs& needs)
     : needs_(needs),
       session_(needs.link.session()),
-      mark_(needs.node.directory, needs.task.definition.name) {}
+      out_(session_.out()),
+      pauses_(std::chrono::seconds(needs.task.definition.pause_seconds_max)),
+      mark_(needs.node.directory, needs.task.definition.name),
+      rejections_told_(needs.board.tally().rejected.read()) {}
 
 void Carrier::run() {
-  constexpr Duration kLongUp = std::chrono::minutes(5);
   if (mark_.delay() > Duration()) {
-    pause({"this node died while the connector was starting, so it waits"}, mark_.delay());
+    show_failure({"this node died while the connector was starting, so it waits"}, mark_.delay());
+    pause(now() + mark_.delay());
   }
   mark_.set();
   start_ends_ = now() + StartMark::kStarting;
-  connector::Pauses pauses(std::chrono::seconds(needs_.task.definition.pause_seconds_max));
   const connector::Tally& tally = needs_.board.tally();
   const auto carried = [&] { return tally.delivered.read() + tally.received.read(); };
   bool takes_other_password = false;
   while (!needs_.link.is_over()) {
+    if (skip_) {
+      skip();
+      continue;
+    }
     const std::int64_t before = carried();
-    const auto ended = attempt(needs_.task.definition, *this, takes_other_password);
+    const auto ended = needs_.obstacle
+                           ? fail(outbound::Fault{needs_.obstacle->sentence(), true})
+                           : attempt(needs_.task.definition, *this, takes_other_password);
     session_.attempt_has_ended();
-    const bool was_long_up = std::exchange(ready_since_, kNever) < now() - kLongUp;
     if (ended || needs_.link.is_over()) {
-      return;
+      ready_since_ = kNever;
+      is_connected_ = false;
+      continue;
     }
     takes_other_password =
         takes_other_password != (ended.error().is_lasting && carried() == before);
-    pause(ended.error(), pauses.after({.is_lasting = ended.error().is_lasting,
-                                       .has_worked = was_long_up || carried() > before},
-                                      crypto::KernelRandom().next_u64()));
+    pause(note_failure(ended.error(), carried() > before));
   }
+  needs_.board.name_first({}, {});
 }
 
-void Carrier::pause(const outbound::Fault& fault, Duration time) {
+Instant Carrier::out_has_failed(const outbound::Fault& fault) {
+  session_.out_has_ended();
+  return note_failure(fault, needs_.board.tally().delivered.read() > delivered_before_);
+}
+
+Instant Carrier::note_failure(outbound::Fault fault, bool has_worked) {
+  constexpr Duration kLongUp = std::chrono::minutes(5);
+  const bool was_long_up = std::exchange(ready_since_, kNever) < now() - kLongUp;
+  is_connected_ = false;
+  delivered_before_ = needs_.board.tally().delivered.read();
+  fault.text += out_.take_remark();
+  // A bad message must not cost the longest pause for each of its tries.
+  const Duration time =
+      std::max<Duration>(std::chrono::seconds(fault.pause_seconds_least),
+                         pauses_.after({.is_lasting = fault.is_lasting && !out_.is_in_doubt(),
+                                        .has_worked = was_long_up || has_worked},
+                                       crypto::KernelRandom().next_u64()));
+  show_failure(fault, time);
+  return now() + time;
+}
+
+void Carrier::show_failure(const outbound::Fault& fault, Duration pause) {
   const std::string error = connector::presentable(fault.text);
+  if (const auto* first = out_.first_waiting()) {
+    first_id_ = first->id;
+    needs_.board.name_first(first->id, first->original->topic().text());
+  }
   needs_.board.tally().failures.increment();
   needs_.board.note(error);
   needs_.board.set(fault.is_lasting ? State::kBlocked : State::kRetrying);
   needs_.log.warn("connector_failed",
                   {{"error", error},
-                   {"pause_milliseconds", std::to_string(time / std::chrono::milliseconds(1))}});
-  const Instant end = now() + time;
+                   {"pause_milliseconds", std::to_string(pause / std::chrono::milliseconds(1))}});
+}
+
+void Carrier::pause(Instant end) {
   while (now() < end && wait(end, {})) {
   }
 }
 
-bool Carrier::wait(Instant until, std::span<pollfd> others) {
-  const bool goes_on = needs_.link.wait(std::min(until, next_due()), others);
-  if (goes_on) {
-    look_after_session();
+void Carrier::look_at_board() {
+  board_due_ = now() + kBoardPause;
+  const connector::Window::Held* first = out_.first_waiting();
+  const std::string id = first == nullptr ? "" : first->id;
+  if (std::exchange(first_id_, id) == id && first != nullptr) {
+    needs_.board.name_first(id, first->original->topic().text());
+  } else {
+    needs_.board.name_first({}, {});
   }
-  return goes_on;
+  skip_ = needs_.board.take_order();
+  if (skip_ && (first == nullptr || (!skip_->first_id.empty() && skip_->first_id != id))) {
+    needs_.board.report(fail(Error{"that message no longer waits first, and nothing is skipped"}));
+    skip_.reset();
+  } else if (skip_) {
+    skip_->first_id = id;
+  }
+}
+
+// The attempt has ended, and holds no message.
+void Carrier::skip() {
+  const Skip order = *std::exchange(skip_, std::nullopt);
+  const connector::Window::Held* first = out_.first_waiting();
+  if (first == nullptr || first->id != order.first_id) {
+    return needs_.board.report(fail(Error{"that message has gone on, and nothing is skipped"}));
+  }
+  const std::uint32_t count = out_.skip(order.count);
+  rejections_told_ += count;
+  needs_.log.warn("connector_skipped", {{"messages", std::to_string(count)}});
+  board_due_ = kNever;  // No further order is taken meanwhile.
+  while (out_.is_rejecting() && wait(kNever, {})) {
+  }
+  board_due_ = now();
+  if (!out_.is_rejecting()) {
+    needs_.board.report(count);
+  }
+}
+
+bool Carrier::wait(Instant until, std::span<pollfd> others) {
+  if (skip_ || !needs_.link.wait(std::min(until, next_due()), others)) {
+    return false;
+  }
+  look_after_session();
+  return true;
 }
 
 connector::Port::Awaited Carrier::awaited() {
@@ -70,10 +147,20 @@ connector::Port::Awaited Carrier::awaited() {
 }
 
 Instant Carrier::next_due() const {
-  return std::min(start_ends_, session_.needs_letter_queue() ? letters_due_ : kNever);
+  const bool has_waiting = !first_id_.empty() || out_.first_waiting() != nullptr;
+  return std::min({skip_ ? now() : start_ends_, has_waiting ? board_due_ : kNever,
+                   session_.needs_letter_queue() ? letters_due_ : kNever});
 }
 
 void Carrier::look_after_session() {
+  // The reasons may quote a payload, so only the letters have them.
+  if (const std::int64_t rejected = needs_.board.tally().rejected.read();
+      std::exchange(rejections_told_, rejected) != rejected) {
+    warn("a message is rejected; `godwit ctl dead list` says why, unless it was not queued");
+  }
+  if (now() >= board_due_) {
+    look_at_board();
+  }
   if (now() >= start_ends_) {
     start_ends_ = kNever;
     mark_.clear();
@@ -97,10 +184,17 @@ void Carrier::look_after_session() {
   }
 }
 
+void Carrier::connected() {
+  is_connected_ = true;
+  session_.target_is_up();
+}
+
 void Carrier::ready() {
+  if (!is_connected_) {
+    connected();
+  }
   if (ready_since_ == kNever) {
     ready_since_ = now();
-    session_.target_is_up();
     needs_.board.set(obstacle_.empty() ? State::kRunning : State::kBlocked);
     needs_.log.info("connector_ready");
   }
@@ -116,13 +210,6 @@ void Carrier::warn_of_file(std::string_view text) {
   const std::string error = connector::presentable(text);
   needs_.board.note(error);
   needs_.log.warn("connector_warning", {{"error", error}});
-}
-
-void Carrier::reject(const connector::Outgoing& message, std::string_view why) {
-  // `why` may quote the payload, so only the letter has it.
-  warn(message.sequence == 0 ? "the target rejects a message of QoS 0, which is dropped"
-                             : "the target rejects a message; `godwit ctl dead list` says why");
-  session_.reject(message, why);
 }
 
 }  // namespace godwit::runner

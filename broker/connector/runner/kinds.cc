@@ -1,6 +1,7 @@
 #include "broker/connector/runner/kinds.h"
 
 #include "broker/connector/checks.h"
+#include "broker/connector/kinds/local.h"
 #include "broker/outbound/reader/files.h"
 #ifdef GODWIT_HAS_BRIDGE
 #include "broker/connector/kinds/mqtt/attempt.h"
@@ -32,10 +33,15 @@ Result<void, outbound::Fault> attempt(const connector::Definition& definition,
   for (const outbound::Flaw& doubt : credentials->doubts) {
     port.warn_of_file(doubt.sentence());
   }
+  for (const outbound::Flaw& doubt : connector::doubts_about(definition)) {
+    port.warn_of_file(doubt.sentence());
+  }
   if (takes_other_password) {
     credentials->password = credentials->other_password;
   }
   switch (definition.kind) {
+    case connector::Kind::kLocal:
+      return connector::attempt_locally(definition, port);
 #ifdef GODWIT_HAS_BRIDGE
     case connector::Kind::kMqtt:
       return bridge::attempt(definition, *credentials, port);

@@ -20,7 +20,9 @@ Link::Link(const Needs& needs)
                 .milliseconds_since_1970 =
                     [] { return os::SystemWallClock().milliseconds_since_1970(); },
                 .random = crypto::KernelRandom().next_u64(),
-                .limits = node_.limits}),
+                .limits = node_.limits,
+                .selection = needs.selection,
+                .counts_filtered = needs.counts_filtered}),
       connection_(session_.client(), session_, node_.clock) {}
 
 Link::~Link() {
@@ -28,9 +30,15 @@ Link::~Link() {
   if (!session_.client().online()) {
     return;
   }
-  session_.tick();
-  session_.client().disconnect();
   const Instant deadline = node_.clock.now() + kGoodbyeMax;
+  session_.bookmarks().hurry();
+  do {
+    session_.tick();
+  } while (!session_.bookmarks().is_idle() && node_.clock.now() < deadline &&
+           connection_.turn(deadline));
+  if (session_.client().online()) {
+    session_.client().disconnect();
+  }
   while (connection_.turn(deadline) && node_.clock.now() < deadline) {
   }
 }
@@ -54,27 +62,34 @@ Result<void> Link::open() {
   return {};
 }
 
+// The caller must hear of what the session ends here.
+Instant Link::tick() {
+  const Instant due = session_.next_due();
+  const auto before = std::pair(session_.accepted(), session_.has_caught_up());
+  session_.tick();
+  return before == std::pair(session_.accepted(), session_.has_caught_up())
+             ? std::min(due, session_.next_due())
+             : node_.clock.now();
+}
+
 bool Link::wait(Instant until, std::span<pollfd> others) {
   if (is_over()) {
     return false;
   }
-  until = std::min(until, session_.next_due());  // The caller must hear of what `tick` ends.
-  session_.tick();
+  until = std::min(until, tick());
   polled_.assign(others.begin(), others.end());
   polled_.push_back({.fd = stop_, .events = POLLIN, .revents = 0});
-  is_over_ = !connection_.turn(std::min(until, session_.next_due()), polled_) ||
-             polled_.back().revents != 0;
+  is_over_ = !connection_.turn(until, polled_) || polled_.back().revents != 0;
   std::copy_n(polled_.begin(), others.size(), others.begin());
   return !is_over();
 }
 
 connector::Port::Awaited Link::awaited() {
-  const Instant due = session_.next_due();
-  session_.tick();
+  const Instant due = tick();
   const auto events = static_cast<short>(connection_.has_output() ? POLLIN | POLLOUT : POLLIN);
   awaited_ = {pollfd{.fd = connection_.descriptor(), .events = events, .revents = 0},
               pollfd{.fd = stop_, .events = POLLIN, .revents = 0}};
-  return {awaited_, is_over() ? node_.clock.now() : std::min(due, session_.next_due())};
+  return {awaited_, is_over() ? node_.clock.now() : due};
 }
 
 Result<void> set_up_letters(const Surroundings& node, const Task& task, int stop) {

@@ -21,9 +21,12 @@ class Link {
     bool takes = true;
     connector::Tally& tally;
     int stop = -1;  // This descriptor becomes readable when the connector has to stop.
+    connector::Selection* selection = nullptr;
+    bool counts_filtered = false;
   };
   explicit Link(const Needs& needs);
-  // Sends the last acknowledgements and DISCONNECT, and waits briefly for the front to take them.
+  // Sends the last acknowledgements, bookmarks and DISCONNECT, and waits briefly for the front to
+  // take them.
   ~Link();
   Link(const Link&) = delete;
   Link& operator=(const Link&) = delete;
@@ -37,6 +40,9 @@ class Link {
   [[nodiscard]] connector::Session& session() { return session_; }
 
  private:
+  // Returns when the next wait must end.
+  [[nodiscard]] Instant tick();
+
   const Surroundings& node_;
   const int stop_;
   connector::Session session_;

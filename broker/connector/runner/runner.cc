@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "broker/connector/runner/carrier.h"
+#include "broker/connector/selection/selection.h"
 #include "broker/connector/session/letter.h"
 
 namespace godwit::runner {
@@ -38,7 +39,10 @@ Result<void> Runner::run() {
     is_subscribed_ = exists.has_value();
     return exists;
   }
-  Link link({node_, task_.definition, !task_.is_paused, board_.tally(), stop_.get()});
+  // If the statement does not compile, the queue fills all the same, and each attempt says why.
+  const auto compiled = selection::compile(task_.definition);
+  Link link({node_, task_.definition, !task_.is_paused, board_.tally(), stop_.get(),
+             compiled ? compiled->get() : nullptr, task_.counts_filtered});
   if (auto opened = link.open(); !opened) {
     return opened;
   }
@@ -50,7 +54,9 @@ Result<void> Runner::run() {
     while (link.wait(kNever)) {  // It counts the messages of QoS 0.
     }
   } else {
-    Carrier({node_, task_, link, board_, log_, stop_.get()}).run();
+    Carrier({node_, task_, link, board_, log_, stop_.get(),
+             compiled ? std::nullopt : std::optional(compiled.error())})
+        .run();
   }
   log_.info("connector_stopped");
   return fail(Error{link.session().ending()});

@@ -27,6 +27,7 @@ struct Task {
   connector::Definition definition;
   connector::Definition letters;  // This defines the queue of dead letters.
   bool is_paused = false;
+  bool counts_filtered = false;  // As in connector::Session::Needs.
 
   // Such a task only sets up the queue of dead letters.
   [[nodiscard]] bool is_for_letters() const { return definition.name == letters.name; }

@@ -12,7 +12,7 @@ namespace godwit::runner {
 namespace {
 
 // A trial has no messages in either direction.
-class TrialPort final : public connector::Port {
+class TrialPort final : public connector::Port, private connector::Bookmarks {
  public:
   explicit TrialPort(const Surroundings& node)
       : node_(node), deadline_(node.clock.now() + std::chrono::seconds(10)) {}
@@ -31,6 +31,7 @@ class TrialPort final : public connector::Port {
     is_ready_ = true;
     deadline_ = now();
   }
+  void connected() override {}
   void warn(std::string_view text) override { warning_ = text; }
   [[nodiscard]] bool is_trial() const override { return true; }
   [[nodiscard]] std::string_view cluster_name() const override { return node_.cluster_name; }
@@ -39,10 +40,26 @@ class TrialPort final : public connector::Port {
   void delivered(const connector::Outgoing& /*message*/) override {}
   void reject(const connector::Outgoing& /*message*/, std::string_view /*why*/) override {}
   [[nodiscard]] bool is_rejecting() const override { return false; }
-  std::uint32_t suspect(const connector::Outgoing& /*message*/) override { return 0; }
+  void left_out(const connector::Outgoing& /*message*/) override {}
+  void tried(const connector::Outgoing& /*witness*/) override {}
+  connector::Sequel refused(const connector::Outgoing& /*message*/,
+                            const connector::Refusal& /*refusal*/) override {
+    return connector::Sequel::kStop;
+  }
+  [[nodiscard]] std::uint64_t last_delivered() const override { return 0; }
+  [[nodiscard]] bool has_caught_up() const override { return true; }
+  Instant out_has_failed(const outbound::Fault& /*fault*/) override { return kNever; }
   [[nodiscard]] bool has_room() const override { return false; }
   std::uint64_t publish(const connector::Incoming& /*message*/) override { return 1; }
   [[nodiscard]] std::uint64_t published() const override { return 0; }
+  [[nodiscard]] bool has_earlier_incoming() const override { return false; }
+  void show_lag(std::uint64_t /*messages*/) override {}
+  connector::Bookmarks& bookmarks() override { return *this; }
+  [[nodiscard]] std::optional<std::uint64_t> find(std::string_view /*name*/) const override {
+    return std::nullopt;
+  }
+  void set(std::string_view /*name*/, std::uint64_t /*value*/) override {}
+  [[nodiscard]] bool are_stored() const override { return true; }
 
   const Surroundings& node_;
   Instant deadline_;

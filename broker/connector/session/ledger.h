@@ -5,6 +5,7 @@
 #include <cstdint>
 
 #include "broker/connector/control.h"
+#include "broker/connector/session/tally.h"
 
 namespace godwit::connector {
 
@@ -17,6 +18,8 @@ struct QueueCounts {
   std::uint64_t dropped = 0;
   std::uint64_t waiting_bytes = 0;
   std::uint64_t oldest_age_seconds = 0;
+  std::uint64_t filtered = 0;
+  std::uint64_t qos0_dropped = 0;  // These have found no room, and are not in `taken`.
 };
 
 // `skipped` counts the sequences that the connector never saw, and is older than `counts`. It
@@ -27,11 +30,31 @@ inline void draw_balance(const QueueCounts& counts, std::uint64_t skipped, Statu
   };
   status.taken = counts.taken;
   status.waiting = counts.waiting;
+  status.filtered = counts.filtered;
   status.dead = counts.rejected + counts.dead_lettered;
   status.missing = std::max(counts.dropped, less(skipped, counts.dead_lettered));
-  status.delivered = less(status.taken, status.waiting + status.dead + status.missing);
+  status.delivered =
+      less(status.taken, status.waiting + status.filtered + status.dead + status.missing);
+  status.taken += counts.qos0_dropped;
+  status.missing += counts.qos0_dropped;
+  status.missing_qos0 = counts.qos0_dropped;
   status.waiting_bytes = counts.waiting_bytes;
   status.oldest_age_seconds = counts.oldest_age_seconds;
+}
+
+// Adds the messages of QoS 0 that have come to this owner without the queue.
+inline void add_unqueued(const Tally& tally, Status& status) {
+  const auto count = [](const Metric& one) { return static_cast<std::uint64_t>(one.read()); };
+  const std::uint64_t delivered = count(tally.qos0_delivered);
+  const std::uint64_t filtered = count(tally.qos0_filtered);
+  const std::uint64_t dropped = count(tally.qos0_dropped);
+  const std::uint64_t taken = std::max(count(tally.qos0), delivered + filtered + dropped);
+  status.taken += taken;
+  status.delivered += delivered;
+  status.filtered += filtered;
+  status.missing += dropped;
+  status.missing_qos0 += dropped;
+  status.waiting += taken - delivered - filtered - dropped;
 }
 
 }  // namespace godwit::connector

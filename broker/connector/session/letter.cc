@@ -8,17 +8,16 @@
 #include "broker/mqtt/text/utf8.h"
 
 namespace godwit::connector {
-namespace {
 
 std::string valid_start_of(std::string_view text, std::size_t bytes_max) {
   std::string start(text.substr(0, bytes_max));
-  while (const auto wrong = mqtt::find_invalid_utf8(start)) {
-    start.at(*wrong) = '?';
+  for (std::size_t at = 0;
+       const auto wrong = mqtt::find_invalid_utf8(std::string_view(start).substr(at));) {
+    at += *wrong;
+    start.at(at) = '?';
   }
   return start;
 }
-
-}  // namespace
 
 std::string presentable(std::string_view text) {
   constexpr std::size_t kBytesMax = 500;
@@ -41,7 +40,8 @@ Letter::Letter(std::string_view topic, mqtt::PropertiesView properties, const Ca
 mqtt::Publish Letter::with(ByteView payload) const {
   return {.topic = mqtt::TopicName::from_checked(topic_),
           .payload = payload,
-          .properties = mqtt::PropertiesView::from_checked(properties_)};
+          .properties = mqtt::PropertiesView::from_checked(properties_),
+          .qos = mqtt::Qos::kAtLeastOnce};
 }
 
 }  // namespace godwit::connector

@@ -9,6 +9,8 @@
 
 namespace godwit::connector {
 
+// Returns the text with a question mark for each byte that MQTT allows in no text.
+[[nodiscard]] std::string valid_start_of(std::string_view text, std::size_t bytes_max = SIZE_MAX);
 // Returns one line of valid UTF-8 with at most 500 bytes, whatever a target has sent.
 [[nodiscard]] std::string presentable(std::string_view text);
 

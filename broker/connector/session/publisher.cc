@@ -22,7 +22,7 @@ void Publisher::send(client::Client& client, Instant now) {
     sent_ = accepted_;
   }
   const std::uint64_t last = accepted_ + (obstacle_.empty() ? waiting_.size() : 1);
-  for (sent_ = std::max(sent_, accepted_); sent_ < last; ++sent_) {
+  for (sent_ = std::max(sent_, accepted_); sent_ < last; sent_ = std::max(sent_ + 1, accepted_)) {
     const mqtt::MessageRef& message = waiting_.at(sent_ - accepted_);
     if (!message) {
       continue;
@@ -31,7 +31,7 @@ void Publisher::send(client::Client& client, Instant now) {
                                     .payload = message->payload(),
                                     .properties = message->properties(),
                                     .message_expiry_interval = message->expiry_interval_seconds(),
-                                    .qos = mqtt::Qos::kAtLeastOnce,
+                                    .qos = message->qos(),
                                     .retain = message->retain() && client.offer().retain_available},
                                    now);
     if (!id) {
@@ -40,7 +40,11 @@ void Publisher::send(client::Client& client, Instant now) {
       }
       return;
     }
-    in_flight_.emplace(id->value(), sent_ + 1);
+    if (message->qos() == mqtt::Qos::kAtMostOnce) {
+      finish(sent_ + 1);
+    } else {
+      in_flight_.emplace(id->value(), sent_ + 1);
+    }
   }
 }
 
@@ -53,7 +57,17 @@ void Publisher::answered(mqtt::PacketId id, mqtt::ReasonCode reason, Instant now
     refused(mqtt::reason_code_name(reason), now);
     return;
   }
-  bytes_ -= std::exchange(waiting_.at(found.mapped() - accepted_ - 1), {})->size_bytes();
+  finish(found.mapped());
+}
+
+void Publisher::abandon() {
+  const std::uint64_t last = accepted_ + waiting_.size();
+  *this = {};
+  accepted_ = last;
+}
+
+void Publisher::finish(std::uint64_t number) {
+  bytes_ -= std::exchange(waiting_.at(number - accepted_ - 1), {})->size_bytes();
   for (; !waiting_.empty() && !waiting_.front(); waiting_.pop_front()) {
     ++accepted_;
   }

@@ -1,4 +1,4 @@
-// A Publisher sends messages to the broker at QoS 1, and keeps each until the broker has accepted
+// A Publisher sends messages to the broker, and keeps each of QoS 1 until the broker has accepted
 // it. After a refusal it pauses, and then tries the first refused message alone.
 //
 // The session owns one for incoming messages and one for dead letters. The class is pure.
@@ -23,6 +23,8 @@ class Publisher {
   void send(client::Client& client, Instant now);
   // Ignores the ids of other publishers.
   void answered(mqtt::PacketId id, mqtt::ReasonCode reason, Instant now);
+  // Forgets the waiting messages, which count as accepted.
+  void abandon();
 
   // The broker has accepted all messages up to this number.
   [[nodiscard]] std::uint64_t accepted() const { return accepted_; }
@@ -34,6 +36,7 @@ class Publisher {
 
  private:
   void refused(std::string_view why, Instant now);
+  void finish(std::uint64_t number);
 
   std::deque<mqtt::MessageRef> waiting_;  // An accepted message behind a refused one is null.
   std::unordered_map<std::uint16_t, std::uint64_t> in_flight_;  // It maps ids to numbers.

@@ -32,21 +32,12 @@ client::ClientSettings settings_of(const Definition& definition, bool takes) {
       term(mqtt::kQueueMessagesTerm, definition.queue_messages_max),
       term(mqtt::kQueueBytesTerm, definition.queue_bytes_max),
       term(mqtt::kRefusesTerm, definition.when_full == WhenFull::kRefuse ? 1 : 0),
-      term(mqtt::kTakesTerm, takes ? 1 : 0)};
+      term(mqtt::kTakesTerm, takes ? 1 : 0),
+      term(mqtt::kQueuesQos0Term, definition.queue_qos0 ? 1 : 0),
+      term(mqtt::kQueuesRetainedTerm, definition.copy_retained ? 1 : 0)};
   settings.limits.receive_maximum = definition.in_flight_max;
   settings.limits.in_flight_max = definition.in_flight_max;
   return settings;
-}
-
-// Returns why a target may not publish to the topic, or an empty text.
-std::string_view objection_to(std::string_view topic, const mqtt::CodecLimits& limits) {
-  if (const auto error = mqtt::TopicName::check(topic, limits)) {
-    return mqtt::explain(*error);
-  }
-  const std::string_view first = topic.substr(0, topic.find('/'));
-  const bool is_reserved =
-      first == "$SYS" || first == "$share" || first == "$dead" || first == "$connector";
-  return is_reserved ? "only the broker publishes there; set a local_prefix" : "";
 }
 
 }  // namespace
@@ -54,7 +45,11 @@ std::string_view objection_to(std::string_view topic, const mqtt::CodecLimits& l
 Session::Session(Needs needs)
     : needs_(std::move(needs)),
       client_(settings_of(needs_.definition, needs_.takes)),
-      window_(needs_.definition, needs_.tally),
+      routes_(needs_.definition),
+      shaper_(needs_.definition, routes_, needs_.selection, needs_.limits),
+      out_({needs_.definition, routes_, shaper_, needs_.tally, needs_.clock,
+            needs_.milliseconds_since_1970}),
+      copy_(needs_.definition, routes_, out_.window()),
       qos0_name_(fmt::format("{:016x}", ~needs_.random)) {}
 
 void Session::tick() {
@@ -62,23 +57,35 @@ void Session::tick() {
     return;
   }
   const Instant now = needs_.clock.now();
-  window_.tick(now);
-  window_.acknowledge(client_, now);
+  out_.tick(now, copy_.last_asked());
+  out_.window().acknowledge(client_, needs_.counts_filtered, now);
+  if (out_.is_in_doubt()) {
+    out_.window().acknowledge_left_out(client_, needs_.counts_filtered, now);
+  }
   if (!needs_letter_queue()) {
-    letters_.send(client_, now);
+    const std::uint64_t before = incoming_.accepted();
+    out_.letters().send(client_, now);
     incoming_.send(client_, now);
+    count_received(before);
+  }
+  if (incoming_.accepted() < last_retained_) {
+    copy_.note_incoming(now);
+  }
+  if (is_subscribed_) {
+    copy_.advance(client_, life_filter_, now);
+    bookmarks_.send(client_, now);
   }
 }
 
 Instant Session::next_due() const {
-  return needs_letter_queue()
-             ? window_.next_due()
-             : std::min({window_.next_due(), letters_.next_due(), incoming_.next_due()});
+  const Instant due = std::min({out_.next_due(), copy_.next_due(), bookmarks_.next_due()});
+  return needs_letter_queue() ? due
+                              : std::min({due, out_.letters().next_due(), incoming_.next_due()});
 }
 
 std::string Session::obstacle() const {
-  if (!letters_.obstacle().empty()) {
-    return "this broker refuses a dead letter, so its message waits: " + letters_.obstacle();
+  if (const std::string& why = out_.letters().obstacle(); !why.empty()) {
+    return "this broker refuses a dead letter, so its message waits: " + why;
   }
   if (!incoming_.obstacle().empty()) {
     return "this broker refuses an incoming message, so it waits: " + incoming_.obstacle();
@@ -86,9 +93,21 @@ std::string Session::obstacle() const {
   return {};
 }
 
+void Session::target_is_up() {
+  out_.target_is_up();
+  copy_.begin(needs_.clock.now());
+}
+
+void Session::out_has_ended() {
+  out_.interrupt();
+  copy_.end();
+}
+
 void Session::attempt_has_ended() {
-  is_up_ = false;
-  window_.rewind();
+  out_has_ended();
+  if (needs_.definition.kind == Kind::kLocal) {
+    incoming_.abandon();  // The next attempt makes them anew of the messages that are still open.
+  }
   earlier_incoming_ = incoming_.accepted() + incoming_.size();
 }
 
@@ -98,8 +117,8 @@ void Session::connected(const client::Connected& connected) {
   if (client_.offer().maximum_qos == mqtt::Qos::kAtMostOnce) {
     return end("a connector needs QoS 1, but mqtt.maximum_qos is 0");
   }
-  for (const std::string& filter : needs_.definition.out) {
-    to_subscribe_.push_back(needs_.definition.local_prefix + filter);
+  for (const Way& way : routes_.out()) {
+    to_subscribe_.push_back(way.filter);
   }
   mqtt::Property one;
   for (auto walk = connected.properties.walk(); walk.next(one);) {
@@ -108,13 +127,17 @@ void Session::connected(const client::Connected& connected) {
     }
     if (one.value.starts_with(kLifeFilter)) {
       life_ = one.value.substr(kLifeFilter.size());
+    } else if (one.value.starts_with(StoredBookmarks::kPrefix)) {
+      bookmarks_.resume(one.value);
     } else if (std::erase(to_subscribe_, one.value) == 0) {
       to_unsubscribe_.emplace_back(one.value);
     }
   }
-  if (life_.empty() && needs_.takes) {
-    life_ = fmt::format("{:016x}", needs_.random);
-    to_subscribe_.push_back(std::string(kLifeFilter) + life_);
+  const bool needs_life = life_.empty() && needs_.takes;
+  life_ = needs_life ? fmt::format("{:016x}", needs_.random) : life_;
+  life_filter_ = std::string(kLifeFilter) + life_;
+  if (needs_life) {
+    to_subscribe_.push_back(life_filter_);
   }
   change_subscriptions();
 }
@@ -125,12 +148,10 @@ void Session::change_subscriptions() {
   if (!to_subscribe_.empty()) {
     std::vector<mqtt::FilterRequest> requests;
     for (const std::string& filter : to_subscribe_) {
-      const bool is_life = filter.starts_with(kLifeFilter);
-      requests.push_back({mqtt::TopicFilter::from_checked(filter),
-                          {.qos = is_life ? mqtt::Qos::kAtMostOnce : mqtt::Qos::kAtLeastOnce,
-                           .no_local = true,
-                           .retain_as_published = true,
-                           .retain_handling = mqtt::RetainHandling::kDoNotSend}});
+      requests.push_back({mqtt::TopicFilter::from_checked(filter), kFilterOptions});
+      if (filter == life_filter_) {
+        requests.back().options.qos = mqtt::Qos::kAtMostOnce;
+      }
     }
     sent = client_.subscribe(requests, 0, needs_.clock.now());
   } else if (!to_unsubscribe_.empty()) {
@@ -144,18 +165,26 @@ void Session::change_subscriptions() {
   }
 }
 
-void Session::subscribed(mqtt::PacketId /*id*/, ByteView reason_codes) {
+void Session::subscribed(mqtt::PacketId id, ByteView reason_codes) {
   for (std::size_t at = 0; at < reason_codes.size(); ++at) {
     if (const auto code = static_cast<mqtt::ReasonCode>(reason_codes[at]); mqtt::is_error(code)) {
-      return end(fmt::format("this broker refuses the filter {}: {}", to_subscribe_.at(at),
+      return end(fmt::format("this broker refuses {}: {}",
+                             is_subscribed_ ? "a filter" : "the filter " + to_subscribe_.at(at),
                              mqtt::reason_code_name(code)));
     }
   }
-  to_subscribe_.clear();
-  change_subscriptions();
+  if (!is_subscribed_) {
+    to_subscribe_.clear();
+    change_subscriptions();
+  } else if (!bookmarks_.answered(id)) {
+    copy_.answered(id);
+  }
 }
 
-void Session::unsubscribed(mqtt::PacketId /*id*/, ByteView reason_codes) {
+void Session::unsubscribed(mqtt::PacketId id, ByteView reason_codes) {
+  if (bookmarks_.answered(id)) {
+    return;
+  }
   if (const auto code = static_cast<mqtt::ReasonCode>(reason_codes.front()); mqtt::is_error(code)) {
     return end(fmt::format("this broker keeps the filter {}: {}", to_unsubscribe_.back(),
                            mqtt::reason_code_name(code)));
@@ -190,49 +219,14 @@ void Session::message(const mqtt::Publish& message) {
     mqtt::Publish plain = message;
     plain.properties =
         mqtt::PropertiesView::from_checked(raw.first(raw.size() - QueuePlace::kPropertyBytes));
-    window_.add(plain, life_, QueuePlace::from(as_text(raw.last(QueuePlace::kTextBytes))),
-                needs_.clock.now());
+    out_.add(plain, life_, QueuePlace::from(as_text(raw.last(QueuePlace::kTextBytes))));
     if (planted(Mutant::kAcksBeforeTarget)) {
       client_.acknowledge(message.packet_id, needs_.clock.now());
     }
-  } else if (!message.topic.text().starts_with(kLifeFilter)) {
-    needs_.tally.qos0.increment();
-    if (is_up_) {
-      window_.add(message, qos0_name_, {0, needs_.milliseconds_since_1970()}, needs_.clock.now());
-    } else {
-      needs_.tally.qos0_dropped.increment();
-    }
+  } else if (const std::string_view topic = message.topic.text();
+             !topic.starts_with(kLifeFilter) && !topic.starts_with(StoredBookmarks::kPrefix)) {
+    out_.add(message, qos0_name_, {0, needs_.milliseconds_since_1970()});
   }
-}
-
-const Outgoing* Session::next() {
-  while (const Outgoing* message = window_.next(needs_.clock.now())) {
-    if (message->publish.topic.text().size() <= UINT16_MAX) {
-      return message;
-    }
-    reject(*message, "the topic is too long with remote_prefix");
-  }
-  return nullptr;
-}
-
-void Session::delivered(const Outgoing& message) {
-  needs_.tally.delivered.increment();
-  window_.settle(message.ticket, Window::Fate::kDone);
-}
-
-void Session::reject(const Outgoing& message, std::string_view why) {
-  needs_.tally.rejected.increment();
-  const mqtt::Message& original = window_.original(message.ticket);
-  // QoS 0 is only counted, and a dead letter is in the queue of letters already.
-  if (message.sequence == 0 || original.topic().text().starts_with(mqtt::kDeadPrefix)) {
-    return window_.settle(message.ticket, Window::Fate::kRejected);
-  }
-  const Letter letter(original.topic().text(), original.properties(),
-                      {"rejected", why, client_.client_id(), needs_.milliseconds_since_1970()});
-  letters_.add(letter.with(original.payload()), needs_.clock.now());
-  has_letters_ = true;
-  rejecting_.push_back(message.ticket);
-  window_.settle(message.ticket, Window::Fate::kRejecting);
 }
 
 // --- in ------------------------------------------------------------------------------------------
@@ -243,17 +237,19 @@ bool Session::has_room() const {
 }
 
 std::uint64_t Session::publish(const Incoming& message) {
-  const std::string topic =
-      with_prefix(message.topic, needs_.definition.remote_prefix, needs_.definition.local_prefix);
+  const std::string topic = routes_.inward(message.topic).moved(message.topic);
   const Instant now = needs_.clock.now();
-  const auto as_letter = [&](std::string_view name, std::string_view reason, std::string_view why) {
+  const auto as_letter = [&](std::string_view name, std::string_view reason,
+                             std::string_view error) {
     const Letter letter(name, message.properties,
-                        {reason, why, client_.client_id(), needs_.milliseconds_since_1970()});
+                        {reason, error, client_.client_id(), needs_.milliseconds_since_1970()});
     needs_.tally.rejected.increment();
-    has_letters_ = true;
+    has_incoming_letters_ = true;
     return incoming_.add(letter.with(message.payload), now) - earlier_incoming_;
   };
-  if (const std::string_view why = objection_to(topic, needs_.limits); !why.empty()) {
+  const std::string_view why =
+      message.objection.empty() ? objection_to(topic, needs_.limits) : message.objection;
+  if (!why.empty()) {
     return as_letter(percent_encoded(topic), "invalid_topic", why);
   }
   if (topic.size() + message.properties.raw().size() + message.payload.size() >
@@ -263,9 +259,15 @@ std::uint64_t Session::publish(const Incoming& message) {
   const mqtt::Publish publish{.topic = mqtt::TopicName::from_checked(topic),
                               .payload = message.payload,
                               .properties = message.properties,
+                              .qos = message.qos,
                               .retain = message.retain,
                               .message_expiry_interval = message.expiry_seconds};
-  return incoming_.add(publish, now) - earlier_incoming_;
+  const std::uint64_t number = incoming_.add(publish, now);
+  if (message.retain) {
+    last_retained_ = number;
+    copy_.note_incoming(now);
+  }
+  return number - earlier_incoming_;
 }
 
 std::uint64_t Session::accepted() const {
@@ -276,11 +278,13 @@ void Session::published(mqtt::PacketId id, mqtt::ReasonCode reason) {
   const Instant now = needs_.clock.now();
   const std::uint64_t before = incoming_.accepted();
   incoming_.answered(id, reason, now);
-  needs_.tally.received.add(static_cast<std::int64_t>(incoming_.accepted() - before));
-  letters_.answered(id, reason, now);
-  for (; rejecting_.size() > letters_.size(); rejecting_.pop_front()) {
-    window_.settle(rejecting_.front(), Window::Fate::kRejected);
-  }
+  count_received(before);
+  out_.letters().answered(id, reason, now);
+  out_.follow_letters();
+}
+
+void Session::count_received(std::uint64_t accepted_before) {
+  needs_.tally.received.add(static_cast<std::int64_t>(incoming_.accepted() - accepted_before));
 }
 
 }  // namespace godwit::connector

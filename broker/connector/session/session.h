@@ -7,14 +7,14 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <string>
 #include <vector>
 
 #include "broker/client/client.h"
-#include "broker/connector/session/publisher.h"
-#include "broker/connector/session/window.h"
+#include "broker/connector/session/outflow.h"
+#include "broker/connector/session/retained_copy.h"
+#include "broker/connector/session/stored_bookmarks.h"
 
 namespace godwit::connector {
 
@@ -29,7 +29,9 @@ class Session final : public client::ClientEvents {
     const Clock& clock;
     std::function<std::uint64_t()> milliseconds_since_1970;
     std::uint64_t random = 0;
-    mqtt::CodecLimits limits = {};  // The broker has these for its clients.
+    mqtt::CodecLimits limits = {};   // The broker has these for its clients.
+    Selection* selection = nullptr;  // A definition with `select` needs it.
+    bool counts_filtered = false;    // The feature level lets the shard count those messages.
   };
   explicit Session(Needs needs);
 
@@ -44,20 +46,24 @@ class Session final : public client::ClientEvents {
   // Says why the broker refuses what the connector publishes, if it does.
   [[nodiscard]] std::string obstacle() const;
   // No letter is sent until the owner has made sure that their queue exists.
-  [[nodiscard]] bool needs_letter_queue() const { return has_letters_ && !has_letter_queue_; }
+  [[nodiscard]] bool needs_letter_queue() const {
+    return !has_letter_queue_ && (has_incoming_letters_ || out_.is_rejecting());
+  }
   void letter_queue_exists() { has_letter_queue_ = true; }
 
-  // QoS 0 is taken only between these calls.
-  void target_is_up() { is_up_ = true; }
+  // Messages that were not queued are taken only from a connection to the end of its attempt.
+  void target_is_up();
+  void out_has_ended();
   void attempt_has_ended();
 
-  // These are the functions of Port.
+  // These serve the functions of Port.
   [[nodiscard]] std::string_view life() const { return life_; }
-  [[nodiscard]] const Outgoing* next();
-  void delivered(const Outgoing& message);
-  void reject(const Outgoing& message, std::string_view why);
-  [[nodiscard]] bool is_rejecting() const { return !rejecting_.empty(); }
-  std::uint32_t suspect(const Outgoing& message) { return window_.suspect(message.ticket); }
+  [[nodiscard]] Outflow& out() { return out_; }
+  [[nodiscard]] bool has_caught_up() const { return copy_.has_caught_up(); }
+  [[nodiscard]] StoredBookmarks& bookmarks() { return bookmarks_; }
+  [[nodiscard]] bool has_earlier_incoming() const {
+    return incoming_.accepted() < earlier_incoming_;
+  }
   [[nodiscard]] bool has_room() const;
   std::uint64_t publish(const Incoming& message);
   [[nodiscard]] std::uint64_t accepted() const;
@@ -73,23 +79,27 @@ class Session final : public client::ClientEvents {
   void disconnected(const client::Ending& ending) override;
 
   void change_subscriptions();
+  void count_received(std::uint64_t accepted_before);
   void end(std::string why);
 
   const Needs needs_;
   client::Client client_;
-  Window window_;
+  const Routes routes_;
+  const Shaper shaper_;
+  Outflow out_;
+  RetainedCopy copy_;
+  StoredBookmarks bookmarks_;
   Publisher incoming_;
-  Publisher letters_;
-  std::deque<std::uint64_t> rejecting_;  // It has the ticket of each letter in `letters_`.
-  std::uint64_t earlier_incoming_ = 0;   // Earlier attempts have published so many.
+  std::uint64_t last_retained_ = 0;  // This is the number of the last incoming message with RETAIN.
+  std::uint64_t earlier_incoming_ = 0;  // Earlier attempts have published so many.
   std::string life_;
+  std::string life_filter_;
   const std::string qos0_name_;  // It begins the ids of messages that have no sequence.
   std::vector<std::string> to_subscribe_;
   std::vector<std::string> to_unsubscribe_;
   std::string ending_;
   bool is_subscribed_ = false;
-  bool is_up_ = false;
-  bool has_letters_ = false;
+  bool has_incoming_letters_ = false;
   bool has_letter_queue_ = false;
 };
 

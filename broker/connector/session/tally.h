@@ -11,7 +11,12 @@ struct Tally {
   Metric received;
   Metric rejected;
   Metric failures;
+  Metric filtered;
+  Metric lag;
+  // These count the messages of QoS 0 that are not queued. Each ends in one of the other three.
   Metric qos0;
+  Metric qos0_delivered;
+  Metric qos0_filtered;
   Metric qos0_dropped;
   Metric skipped;  // The queue has passed over so many sequences.
 };

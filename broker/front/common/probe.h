@@ -33,6 +33,7 @@ enum class DropReason : std::uint8_t {
   kOvertaken,        // QoS 0 that is late, and whose publisher may have moved to another node.
   kNotStored,        // Acknowledged early, and its shard has lost data or cannot take it.
   kShardExcluded,    // An operator has chosen to go on without a lost shard.
+  kQos0NotQueued,    // QoS 0 for a queue that takes it, whose shard cannot store it now.
   kCount,
 };
 

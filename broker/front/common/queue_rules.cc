@@ -12,7 +12,8 @@ QueueLimits queue_limits_of(const Candidate& who, std::span<const QueueRule> rul
   return {.messages_max = own.messages_max != 0 ? own.messages_max : general.queue_messages_max,
           .bytes_max = own.bytes_max != 0 ? own.bytes_max : general.queue_bytes_max,
           .refuses = own.refuses,
-          .dead_letters = own.dead_letters};
+          .dead_letters = own.dead_letters,
+          .queues_qos0 = own.queues_qos0};
 }
 
 }  // namespace godwit::front

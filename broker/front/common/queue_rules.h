@@ -16,6 +16,7 @@ struct QueueLimits {
   std::size_t bytes_max = 0;
   bool refuses = false;       // Publishes for a full queue are refused, and it drops nothing.
   bool dead_letters = false;  // A dropped message is published below $dead/.
+  bool queues_qos0 = false;
 };
 
 struct QueueRule {

@@ -113,6 +113,11 @@ struct TlsRules {
   std::shared_ptr<const access::RevokedCertificates> revoked = {};
 };
 
+// The messages of these topics get the stamps of fanout/sender_stamp.h.
+struct StampRule {
+  std::string filter;
+};
+
 struct FrontSettings {
   ThreadIndex self;
   std::uint16_t thread_count = 1;
@@ -154,6 +159,7 @@ struct FrontSettings {
   // All fronts of a node have the same object. A front without one makes its own.
   std::shared_ptr<RetainedWrites> retained_writes = nullptr;
   BeatSettings beat = {};
+  std::vector<StampRule> stamps = {};
 
   [[nodiscard]] std::string_view listener_name(std::uint16_t number) const {
     return number < listener_names.size() ? listener_names[number] : std::string_view();

@@ -6,6 +6,7 @@
 
 #include "base/check.h"
 #include "broker/front/connections/ownership/proven_names.h"
+#include "broker/front/fanout/sender_stamp.h"
 #include "broker/front/state/connect_packet.h"
 #include "broker/front/state/connector_peer.h"
 
@@ -33,6 +34,18 @@ ReasonCode refusal_of(access::AuthenticationVerdict verdict) {
       break;  // kContinue is not a final verdict, and no caller passes it.
   }
   return ReasonCode::kNotAuthorized;
+}
+
+void stamp_will(PendingConnect& connect, const FrontSettings& settings) {
+  if (!connect.will || settings.stamps.empty()) {
+    return;
+  }
+  const Instant received = connect.will->message->received();
+  mqtt::Publish will = mqtt::to_publish(*connect.will->message, received);
+  const Sender sender{connect.key.client_id.view(), connect.principal.user_name.view(), true};
+  if (Bytes properties; stamp_sender(will, sender, settings, properties)) {
+    connect.will->message = mqtt::MessageRef::make(will, received);
+  }
 }
 
 }  // namespace
@@ -190,6 +203,7 @@ void ConnectFlow::authenticated(Connection& connection, access::AuthenticationRe
     needs_.lifecycle.refuse(connection, pending->key.client_id.view(), ReasonCode::kNotAuthorized);
     return;
   }
+  stamp_will(*pending, needs_.settings);
   ask_owner(connection, std::move(pending), now);
 }
 

@@ -6,6 +6,7 @@
 #include "broker/front/common/mutant.h"
 #include "broker/front/shards/message_bytes.h"
 #include "broker/mqtt/text/connector_names.h"
+#include "broker/mqtt/text/gateway_names.h"
 
 namespace godwit::front {
 
@@ -24,12 +25,33 @@ QueueLimits queue_for(const Connection& connection, const PendingConnect& connec
                                              settings.queue_rules, settings.limits);
 }
 
+// A session that ends with its connection has no use for a queue of QoS 0.
+records::QueuedQos0 qos0_choice_for(const PendingConnect& connect, const QueueLimits& queue) {
+  if (queue.queues_qos0 && connect.session_expiry_seconds != 0) {
+    return records::QueuedQos0::kAll;
+  }
+  return connect.queues_retained ? records::QueuedQos0::kRetained : records::QueuedQos0::kNone;
+}
+
 records::QueueChoices choices_for(const PendingConnect& connect, const QueueLimits& queue) {
-  return {.is_counted =
-              connect.own_queue || connect.takes_nothing || queue.refuses || queue.dead_letters,
+  const records::QueuedQos0 qos0 = qos0_choice_for(connect, queue);
+  return {.is_counted = connect.own_queue || connect.takes_nothing || queue.refuses ||
+                        queue.dead_letters || qos0 != records::QueuedQos0::kNone,
           .refuses = queue.refuses,
           .dead_letters = queue.dead_letters,
-          .takes_nothing = connect.takes_nothing};
+          .takes_nothing = connect.takes_nothing,
+          .qos0 = qos0};
+}
+
+// Returns the options of a queue that the shard has not accepted, or an empty text.
+std::string_view ignored_options(const records::QueueChoices& asked,
+                                 const records::Opened& opened) {
+  if (asked.qos0 != opened.queued_qos0) {
+    return "queue_qos0 needs a higher feature level";
+  }
+  return asked.is_counted && !opened.is_counted
+             ? "when_full and dead_letters need a higher feature level"
+             : "";
 }
 
 // Returns a text for the refusal if a shard would take this client for a connector.
@@ -43,7 +65,7 @@ std::string_view why_taken_for_connector(const Connection& connection,
     return "this user name is reserved while a node of 0.3.0 runs";
   }
   return choices_for(connect, queue_for(connection, connect, settings)).is_counted
-             ? "when_full and dead_letters are not offered to this user name"
+             ? "when_full, dead_letters and queue_qos0 are not offered to this user name"
              : "";
 }
 
@@ -141,11 +163,11 @@ void SessionOpens::opened(ShardId shard, const records::Opened& opened, Instant 
     // Two clean clients with the same id have connected, and the later one takes over.
     needs_.lifecycle.take_over(*other);
   }
-  if (!opened.is_counted &&
-      choices_for(*connect, queue_for(*connection, *connect, needs_.settings)).is_counted) {
+  const QueueLimits queue = queue_for(*connection, *connect, needs_.settings);
+  if (const auto ignored = ignored_options(choices_for(*connect, queue), opened);
+      !ignored.empty()) {
     needs_.log.client_event(LogLevel::kWarn, "queue_rule_ignored",
-                            {{"client", connect->key.client_id},
-                             {"detail", "when_full and dead_letters need a higher feature level"}});
+                            {{"client", connect->key.client_id}, {"detail", ignored}});
   }
   std::unique_ptr<InShard> in_shard;
   const bool is_clustered = needs_.settings.shards.is_clustered;
@@ -162,12 +184,16 @@ void SessionOpens::opened(ShardId shard, const records::Opened& opened, Instant 
                 .opened_expiry_seconds = connect->session_expiry_seconds,
                 .holds_session = is_in_shard && (outlasts || is_clustered || opened.is_counted),
                 .is_counted = opened.is_counted,
+                .queued_qos0 = opened.queued_qos0,
                 .will = connect->will});
   }
   if (connect->own_queue) {
     for (const records::Subscribe::One& one : opened.subscriptions) {
       connect->stored_filters.push_back(one.filter);
     }
+  } else if (connection->is_local && !opened.subscriptions.empty() &&
+             connect->key.client_id.view().starts_with(mqtt::kAmqpClientPrefix)) {
+    connect->stored_filters.emplace_back();  // The gateway needs to know only that there are some.
   }
   const std::uint64_t epoch = needs_.client_ids.end_open(connect->key);
   SessionSlot& slot = needs_.session_start.make_session(*connect, epoch, std::move(in_shard));

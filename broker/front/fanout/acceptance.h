@@ -11,7 +11,6 @@
 #include "broker/front/common/probe.h"
 #include "broker/front/common/settings.h"
 #include "broker/front/fanout/forwarding.h"
-#include "broker/mqtt/text/connector_names.h"
 #include "broker/routing/process_routes.h"
 
 namespace godwit::front {
@@ -84,8 +83,7 @@ class Acceptance {
   [[nodiscard]] static bool frees_its_original(const Question& asked) {
     const std::string_view topic = asked.publish.topic.text();
     return asked.from == From::kConnector && !asked.publish.retain &&
-           topic.starts_with(mqtt::kDeadPrefix) &&
-           topic.substr(mqtt::kDeadPrefix.size()).starts_with("rejected/");
+           (topic.starts_with("$dead/rejected/") || topic.starts_with("$dead/skipped/"));
   }
 
   const FrontSettings& settings_;

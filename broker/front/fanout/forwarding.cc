@@ -202,6 +202,7 @@ bool Forwarding::send(const mqtt::Publish& publish, const mqtt::Publish* retaine
                                     .stamp = stamp_},
                                    nodes_);
   }
+  qos0_queues_.offer(publish, source);
   const mqtt::Publish* to_store = needs_.settings.shards.is_in_memory ? nullptr : retained;
   return (!shards_.empty() || to_store != nullptr) &&
          hand_to_shards(publish, to_store, source, is_fanned_out);
@@ -234,6 +235,7 @@ void Forwarding::send_ordered(const mqtt::Publish& publish, const PublishSource&
 records::Destinations Forwarding::leave_to_shard(const mqtt::Publish& publish,
                                                  const PublishSource& source) {
   records::Destinations to;
+  qos0_queues_.offer(publish, source);  // A will may have QoS 0.
   to.nodes = nodes_;
   to.shards = shards_;
   to.groups = as_text(named_);

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "broker/front/fanout/publish_source.h"
+#include "broker/front/fanout/qos0_queues.h"
 #include "broker/front/fanout/shared/group_nodes.h"
 #include "broker/front/fanout/shared/shared_subscriptions.h"
 #include "broker/front/retained/way_waits.h"
@@ -37,7 +38,11 @@ class Forwarding {
     Beat& beat;
     FrontProbe& probe;
   };
-  explicit Forwarding(const Needs& needs) : needs_(needs) {}
+  explicit Forwarding(const Needs& needs)
+      : needs_(needs),
+        qos0_queues_({needs.settings, needs.leases, needs.shards, needs.beat, needs.probe}) {}
+
+  [[nodiscard]] Qos0Queues& qos0_queues() { return qos0_queues_; }
 
   // Returns false if no other front, shard or node can want any message.
   [[nodiscard]] bool may_have_destinations(Instant now) const {
@@ -109,6 +114,7 @@ class Forwarding {
                       const PublishSource& source, bool is_fanned_out);
 
   Needs needs_;
+  Qos0Queues qos0_queues_;
 
   // These members are reused for each publish.
   std::vector<routing::Destination> threads_;

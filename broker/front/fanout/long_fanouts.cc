@@ -61,7 +61,7 @@ void LongFanouts::deliver(const Receiver& receiver, PublishLayouts& layouts) {
     return;
   }
   const mqtt::Publish& publish = layouts.publish();
-  if (comes_from_shard(*slot, publish.qos, receiver.bits.granted_qos())) {
+  if (comes_from_shard(*slot, publish, receiver.bits.granted_qos())) {
     // The session gets the message from its shard, unless the message was sent there before the
     // session subscribed. Then only a retained read brings it, so the read must not skip it.
     if (planted(Mutant::kLiveHidesRetained) && slot->retained_reads != nullptr) {

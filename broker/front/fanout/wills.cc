@@ -78,6 +78,13 @@ void Wills::route(const records::WillToMatch& will, Instant now) {
 
 void Wills::publish_at_stop(std::span<const records::WillToMatch> waiting, Instant now) {
   are_all_out_ = needs_.settings.shards.is_in_memory;
+  if (are_all_out_) {  // The wills pass the queues, also those that take QoS 0.
+    needs_.sessions.for_each([](SessionSlot& slot) {
+      if (slot.in_shard != nullptr) {
+        slot.in_shard->queued_qos0 = {};
+      }
+    });
+  }
   needs_.sessions.for_each([&](SessionSlot& slot) {
     const InShard* its = slot.in_shard.get();
     if (its == nullptr || !its->will || !its->keeps_will) {

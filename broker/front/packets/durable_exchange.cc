@@ -6,6 +6,7 @@
 #include "broker/front/common/mutant.h"
 #include "broker/front/shards/message_bytes.h"
 #include "broker/front/state/connector_peer.h"
+#include "broker/mqtt/text/connector_names.h"
 
 namespace godwit::front {
 
@@ -25,6 +26,14 @@ void await_pubrec(InShard& session, mqtt::PacketId id) {
     session.decided.erase(id);
     session.pubrec_order.push_back(id);
   }
+}
+
+AckKind kind_of_puback(const Connection& connection, mqtt::ReasonCode reason) {
+  if (reason == mqtt::kFilteredByConnector && connection.is_connector) {
+    return AckKind::kFiltered;
+  }
+  return connection.slot()->in_shard->is_counted && mqtt::is_error(reason) ? AckKind::kPubackRefused
+                                                                           : AckKind::kPuback;
 }
 
 }  // namespace
@@ -123,11 +132,7 @@ void DurableExchange::acknowledge(Connection& connection, const mqtt::PublishAck
   switch (packet.type) {
     case PacketType::kPuback:
       needs_.link.acknowledge(
-          session,
-          {session.is_counted && mqtt::is_error(packet.reason_code) ? AckKind::kPubackRefused
-                                                                    : AckKind::kPuback,
-           packet.packet_id},
-          waiter);
+          session, {kind_of_puback(connection, packet.reason_code), packet.packet_id}, waiter);
       break;
     case PacketType::kPubrec:
       if (!is_over) {
@@ -180,7 +185,7 @@ void DurableExchange::deliver(const records::Delivered& delivered, Instant now) 
   const records::MessageRecord record = read_record(delivered.record);
   mqtt::Publish publish = to_publish(record, delivered.age);
   if (connection->is_connector) {
-    publish.properties = with_place(publish.properties, delivery, properties_);
+    publish.properties = with_place(publish.properties, delivered, record.was_qos0, properties_);
   }
   const DeliveryFlags flags{.qos = delivery.qos,
                             .retain = delivery.retain,

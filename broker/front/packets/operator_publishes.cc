@@ -3,6 +3,7 @@
 #include <string>
 #include <utility>
 
+#include "broker/front/fanout/sender_stamp.h"
 #include "broker/mqtt/text/connector_names.h"
 
 namespace godwit::front {
@@ -82,11 +83,14 @@ void OperatorPublishes::publish(TenantId tenant, const mqtt::Publish& publish,
   needs_.way_waits.wait({tenant, publish.topic}, std::move(later));
 }
 
-void OperatorPublishes::route(TenantId tenant, const mqtt::Publish& publish,
+void OperatorPublishes::route(TenantId tenant, const mqtt::Publish& given,
                               std::function<void(bool)> done) {
+  mqtt::Publish publish = given;
+  Bytes properties;
   if (tenant != kOwnTenant) {
     if (!is_broker_topic(publish.topic)) {
       needs_.probe.publish_received(publish.qos);
+      stamp_sender(publish, {}, needs_.settings, properties);
     }
     needs_.probe.show({}, publish);
   }

@@ -59,7 +59,7 @@ class OperatorPublishes {
   void publish(TenantId tenant, const mqtt::Publish& publish, std::function<void(bool)> done);
 
  private:
-  void route(TenantId tenant, const mqtt::Publish& publish, std::function<void(bool)> done);
+  void route(TenantId tenant, const mqtt::Publish& given, std::function<void(bool)> done);
   [[nodiscard]] std::optional<Objection> limit_in_the_way(const Outline& outline);
 
   Needs needs_;

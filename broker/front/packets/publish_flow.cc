@@ -4,6 +4,7 @@
 
 #include "base/telemetry/rare_branch.h"
 #include "broker/front/common/mutant.h"
+#include "broker/front/fanout/sender_stamp.h"
 #include "broker/front/state/connect_packet.h"
 #include "broker/mqtt/text/connector_names.h"
 
@@ -78,6 +79,7 @@ Acceptance::Question question_of(const SessionSlot& slot, const mqtt::Publish& p
     refuse(connection, *packet, refusal);
     return;
   }
+  const bool is_changed = (!needs_.settings.stamps.empty() && stamp(slot, *packet)) || has_alias;
   const Verdict verdict =
       packet->qos == Qos::kAtMostOnce
           ? Verdict::kAccept
@@ -95,7 +97,7 @@ Acceptance::Question question_of(const SessionSlot& slot, const mqtt::Publish& p
     return;
   }
   const bool is_timed = needs_.stages.is_publish_due() && observe(connection, *packet, now);
-  route(connection, *packet, has_alias ? nullptr : &frame, has_place, now);
+  route(connection, *packet, is_changed ? nullptr : &frame, has_place, now);
   if (is_timed) [[unlikely]] {
     needs_.stages.routed(connection, needs_.pending_acks.next_number());
   }
@@ -119,6 +121,12 @@ ByteView PublishFlow::payload_for_shards(const Connection& connection, const mqt
       is_accepted && (packet->retain || packet->qos == Qos::kExactlyOnce ||
                       needs_.fanout.goes_to_a_shard(session.key.tenant, packet->topic));
   return is_stored ? packet->payload : ByteView();
+}
+
+bool PublishFlow::stamp(const SessionSlot& slot, mqtt::Publish& publish) {
+  const session::Session& session = slot.session;
+  return stamp_sender(publish, {session.key.client_id.view(), session.principal.user_name.view()},
+                      needs_.settings, stamped_);
 }
 
 bool PublishFlow::observe(const Connection& connection, const mqtt::Publish& publish, Instant now) {

@@ -39,6 +39,8 @@ class PublishFlow {
   // Tells watches and Stages about an accepted publish. Returns true if it is timed.
   [[nodiscard, gnu::cold, gnu::noinline]] bool observe(const Connection& connection,
                                                        const mqtt::Publish& publish, Instant now);
+  // Returns true if it has changed the properties, which are then valid until the next call.
+  [[nodiscard, gnu::noinline]] bool stamp(const SessionSlot& slot, mqtt::Publish& publish);
   // Passes an accepted publish on. `frame` is null unless it can be forwarded unchanged.
   inline void route(Connection& connection, const mqtt::Publish& publish, const mqtt::Frame* frame,
                     bool has_place, Instant now);
@@ -59,6 +61,7 @@ class PublishFlow {
   [[nodiscard]] bool note_qos2(Connection& connection, mqtt::PacketId id);
 
   Needs needs_;
+  Bytes stamped_;
 };
 
 }  // namespace godwit::front

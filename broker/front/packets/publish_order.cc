@@ -67,7 +67,8 @@ bool PublishOrder::holds_publish(Connection& connection, const mqtt::Frame& fram
   bool waits = true;
   if (way.ordered && needs_.ordered.is_full()) {
     without_room_.push_back(connection.id);
-  } else if (waits_for_other_qos(connection, frame, hash, now)) {
+  } else if ((way.ordered && needs_.qos0_queues.holds(connection.id, way.topic)) ||
+             waits_for_other_qos(connection, frame, hash, now)) {
     rare_branch<"a retained value waits for one at another QoS">();
   } else if (qos == mqtt::Qos::kExactlyOnce) {
     if (has_no_exchange(*connection.slot(), frame)) {
@@ -154,6 +155,12 @@ PublishOrder::Last& PublishOrder::last_exchange_of(const Connection& connection)
 
 void PublishOrder::resume(ConnectionId id) {
   needs_.wire.resume_after_shards(needs_.connections.find(id));
+}
+
+void PublishOrder::qos0_is_answered(std::uint64_t number) {
+  for (const ConnectionId id : needs_.qos0_queues.answered(number)) {
+    resume(id);
+  }
 }
 
 void PublishOrder::end_wait(std::uint64_t number, bool have_arrived) {

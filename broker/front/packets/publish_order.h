@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "broker/front/connections/lifecycle.h"
+#include "broker/front/fanout/qos0_queues.h"
 #include "broker/front/shards/held_leases.h"
 #include "broker/front/shards/ordered_publishes.h"
 #include "broker/front/shards/pending_acks.h"
@@ -35,6 +36,7 @@ class PublishOrder {
     Lifecycle& lifecycle;
     ShardLink& link;
     Wire& wire;
+    Qos0Queues& qos0_queues;
   };
   explicit PublishOrder(const Needs& needs) : needs_(needs) {}
 
@@ -52,6 +54,8 @@ class PublishOrder {
   // Ends a wait of OrderedPublishes. If its messages may not have arrived, the clients that wait
   // for their PUBACK are disconnected.
   void end_wait(std::uint64_t number, bool have_arrived);
+  // Takes the number of a waiter of the kind kQueuedQos0.
+  void qos0_is_answered(std::uint64_t number);
   // Call this after the answers of shards.
   void advance(Instant now);
 

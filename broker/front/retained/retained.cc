@@ -92,12 +92,15 @@ void Retained::send(std::uint64_t number, const Read& read, SessionSlot& slot,
       !planted(Mutant::kReadsLostShard)) {
     return;
   }
-  if (comes_from_shard(slot, publish.qos, reader.qos)) {
-    // A gateway takes the end of a read to mean that the topic has no value.
-    if (read.comes_live(*link_, publish) && !slot.connection->is_local) {
+  if (comes_from_shard(slot, publish, reader.qos)) {
+    if (publish.qos == mqtt::Qos::kAtMostOnce) {
+      for_shard_ += records::for_queues(to_record(message, read.tenant, now));
+    } else if (!read.comes_live(*link_, publish) || slot.connection->is_local) {
+      // A gateway takes the end of a read to mean that the topic has no value.
+      for_shard_ += to_record(message, read.tenant, now);
+    } else {
       return;
     }
-    for_shard_ += to_record(message, read.tenant, now);
     ++for_shard_count_;
     return;
   }

@@ -62,9 +62,14 @@ std::uint64_t Beat::admit(Connection& connection, Instant now) {
   const bool is_seldom =
       !std::exchange(line->was_hasty, is_hasty) && !is_hasty && line->last_output <= quiet_since;
   line->is_on_beat = joins || (is_seldom && is_worthwhile(now));
-  if (!line->is_on_beat) {
-    return 0;
-  }
+  return line->is_on_beat ? hold(now) : 0;
+}
+
+std::uint64_t Beat::admit_unawaited(Instant now) {
+  return settings_.mode != BeatMode::kOff && is_worthwhile(now) ? hold(now) : 0;
+}
+
+std::uint64_t Beat::hold(Instant now) {
   if (!std::exchange(has_admitted_, true) && held_.empty()) {
     due_ = now + settings_.length - (now.time_since_epoch() + settings_.offset) % settings_.length;
   }

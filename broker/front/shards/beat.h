@@ -26,6 +26,8 @@ class Beat {
 
   // Returns the beat for which this publish of the client may wait, or 0.
   [[nodiscard]] std::uint64_t admit(Connection& connection, Instant now);
+  // Does the same for a publish for which nobody waits.
+  [[nodiscard]] std::uint64_t admit_unawaited(Instant now);
   static void written(Connection& connection, Instant now) {
     if (connection.pending_acks != nullptr) {
       connection.pending_acks->last_output = now;
@@ -44,6 +46,8 @@ class Beat {
  private:
   // Counts a publish that could wait, and returns whether there are enough of them.
   [[nodiscard]] bool is_worthwhile(Instant now);
+  // Returns the next beat, for which one more publish waits.
+  [[nodiscard]] std::uint64_t hold(Instant now);
   void exchange(records::ShardMail& mail, bool is_awaited, Instant now);
 
   const BeatSettings settings_;

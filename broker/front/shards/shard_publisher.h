@@ -82,9 +82,10 @@ class ShardPublisher {
   [[nodiscard]] std::vector<ConnectionId> take_resumable();
   // Returns true if a QoS 0 retained message for this topic is in flight to its shard.
   [[nodiscard]] bool is_storing(TenantId tenant, const mqtt::TopicName& topic) const;
+  // Sends one record to one shard.
+  void enqueue(ShardId shard, SharedText record, ShardWaiter waiter, const Source& source);
 
  private:
-  void enqueue(ShardId shard, SharedText record, ShardWaiter waiter, const Source& source);
   static constexpr std::size_t kStoringBytesMax = std::size_t{32} << 20U;
 
   void store_retained(const mqtt::Publish& publish, const Source& source, const std::string& record,

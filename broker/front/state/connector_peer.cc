@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <charconv>
 
 #include "broker/mqtt/text/connector_names.h"
@@ -42,12 +43,16 @@ void take_connector_terms(const mqtt::Connect& packet, PendingConnect& pending) 
   pending.own_queue = {.messages_max = static_cast<std::uint32_t>(term(mqtt::kQueueMessagesTerm)),
                        .bytes_max = term(mqtt::kQueueBytesTerm),
                        .refuses = term(mqtt::kRefusesTerm) != 0,
-                       .dead_letters = packet.client_id != mqtt::kDeadLetterSession};
+                       .dead_letters = packet.client_id != mqtt::kDeadLetterSession,
+                       .queues_qos0 = term(mqtt::kQueuesQos0Term) != 0};
+  pending.queues_retained = term(mqtt::kQueuesRetainedTerm) != 0;
 }
 
-mqtt::PropertiesView with_place(mqtt::PropertiesView properties, const records::Delivery& delivery,
-                                Bytes& buffer) {
-  const mqtt::QueuePlace place{delivery.sequence.value(), records::to_milliseconds(delivery.time)};
+mqtt::PropertiesView with_place(mqtt::PropertiesView properties,
+                                const records::Delivered& delivered, bool was_qos0, Bytes& buffer) {
+  const mqtt::QueuePlace place{
+      delivered.delivery.sequence.value(), records::to_milliseconds(delivered.delivery.time),
+      static_cast<std::uint64_t>(std::max<std::int64_t>(0, delivered.age.count())), was_qos0};
   buffer.clear();
   append(buffer, properties.raw());
   mqtt::PropertiesWriter(buffer).pair({}, place.text());

@@ -51,7 +51,8 @@ struct InShard {
   bool holds_session = false;
   bool acks_have_time = false;  // The last delivery has said so.
   bool is_counted = false;      // The shard wants to know why a message was not accepted.
-  bool is_renewed = false;      // The login is newer than that in the Open of a registered client.
+  records::QueuedQos0 queued_qos0 = records::QueuedQos0::kNone;
+  bool is_renewed = false;  // The login is newer than that in the Open of a registered client.
   // If false, the client's DISCONNECT has discarded the will, so the shard drops it too (P-5).
   bool keeps_will = true;
   // A copy of the will that the shard holds. Connected subscribers get it when this process stops.

@@ -45,8 +45,9 @@ struct PendingConnect {
   std::uint32_t session_expiry_asked_seconds = 0;
   std::uint32_t session_expiry_seconds = 0;  // Granted value.
   std::optional<ArmedWill> will;
-  std::optional<QueueLimits> own_queue;     // It replaces the queue rules.
-  bool takes_nothing = false;               // All messages stay in the queue.
+  std::optional<QueueLimits> own_queue;  // It replaces the queue rules.
+  bool takes_nothing = false;            // All messages stay in the queue.
+  bool queues_retained = false;          // The queue takes the messages of QoS 0 that have RETAIN.
   std::vector<std::string> stored_filters;  // With `own_queue`, those of the resumed session.
   // The method of enhanced authentication (section 4.12); empty if the CONNECT named none.
   std::string authentication_method;

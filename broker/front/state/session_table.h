@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/time.h"
+#include "broker/front/state/connect_packet.h"
 #include "broker/front/state/connection.h"
 #include "broker/front/state/in_shard.h"
 #include "broker/routing/linear_hash.h"
@@ -67,6 +68,14 @@ struct SessionSlot {
 [[nodiscard]] inline bool comes_from_shard(const SessionSlot& slot, mqtt::Qos published,
                                            mqtt::Qos granted) {
   return slot.is_durable() && mqtt::lower(published, granted) != mqtt::Qos::kAtMostOnce;
+}
+
+// Does the same for a subscription that is not shared, which may get QoS 0 from its queue too.
+[[nodiscard]] inline bool comes_from_shard(const SessionSlot& slot, const mqtt::Publish& publish,
+                                           mqtt::Qos granted) {
+  return slot.is_durable() && granted != mqtt::Qos::kAtMostOnce &&
+         (publish.qos != mqtt::Qos::kAtMostOnce ||
+          (takes(slot.in_shard->queued_qos0, publish.retain) && !is_broker_topic(publish.topic)));
 }
 
 // Returns the command that gives the session's shard the present login of the client.

@@ -3,12 +3,18 @@
 
 #include <string_view>
 
+#include "broker/mqtt/types/reason_code.h"
+
 namespace godwit::mqtt {
 
 // The session of a connector has this user and such a client id. Neither name gives any right,
 // because a client may have it too (docs/adr/0055-reserved-names.md).
 inline constexpr std::string_view kConnectorUser = "$connector";
 inline constexpr std::string_view kConnectorPrefix = "$connector/";
+
+// With this PUBACK a connector says that its `select` has left the message out. It sends it only
+// from feature level 4 on. The standard lets a client send no other code of success than 0.
+inline constexpr ReasonCode kFilteredByConnector = ReasonCode::kImplementationSpecificError;
 
 // A dead letter has the topic $dead/REASON/TOPIC, and waits in the queue of kDeadLetterSession.
 inline constexpr std::string_view kDeadPrefix = "$dead/";

@@ -31,11 +31,18 @@ void add_connector_metrics(std::string_view name, const ConnectorSlot& slot, Met
   gauge("godwit_connector_oldest_age_seconds", "Age of the oldest message in the backlog.",
         status.oldest_age_seconds);
   gauge("godwit_connector_missing_messages",
-        "Messages that were taken, and are neither delivered, waiting nor dead.", status.missing);
+        "Messages that were taken, and are neither delivered, waiting nor dead.",
+        status.missing - status.missing_qos0);
+  gauge("godwit_connector_missing_qos0_messages",
+        "Messages of QoS 0 that were dropped, or have found no room in the queue.",
+        status.missing_qos0);
+  gauge("godwit_connector_lag_messages", "Records that wait at Kafka.", status.lag);
   const connector::Tally& tally = slot.tally();
   counter("godwit_connector_delivered_total", "Messages that the target took.", tally.delivered);
   counter("godwit_connector_received_total", "Messages that came from the target.", tally.received);
   counter("godwit_connector_rejected_total", "Messages that could not cross.", tally.rejected);
+  counter("godwit_connector_filtered_total", "Messages that were left out on purpose.",
+          tally.filtered);
   counter("godwit_connector_failures_total", "Attempts that ended with an error.", tally.failures);
   counter("godwit_connector_qos0_total", "Messages of QoS 0, which are not queued.", tally.qos0);
   counter("godwit_connector_qos0_dropped_total",

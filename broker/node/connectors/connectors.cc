@@ -4,11 +4,30 @@
 
 #include "broker/config/connectors.h"
 #include "broker/connector/checks.h"
+#include "broker/connector/runner/sample.h"
 #include "broker/connector/runner/trial.h"
 #include "broker/front/state/connector_peer.h"
 #include "broker/node/connectors/connector_metrics.h"
 
 namespace godwit::node {
+namespace {
+
+void fit_to_level(Planned& planned, const Survey& survey) {
+  if (!planned.task) {
+    return;
+  }
+  const connector::Definition& its = planned.task->definition;
+  // A changed task begins anew, so a rise of the level changes only those that can filter.
+  planned.task->counts_filtered =
+      survey.has_qos0_queues && !connector::option_of_level_4(its).empty();
+  if (!survey.has_qos0_queues && (its.queue_qos0 || its.copy_retained)) {
+    planned.problem = (its.queue_qos0 ? "queue_qos0: " : "copy_retained: ") +
+                      describe_lack(membership::Feature::kQueuedQos0);
+    planned.task.reset();
+  }
+}
+
+}  // namespace
 
 Connectors::Connectors(const config::Config& config, const Needs& needs)
     : needs_(needs),
@@ -127,6 +146,7 @@ ConnectorSlot::Facts Connectors::facts_of(const std::string& name, const Survey&
   }
   if (const auto planned = plan_.find(name); planned != plan_.end()) {
     facts.planned = planned->second;
+    fit_to_level(*facts.planned, survey);
     if (!survey.has_level) {
       facts.planned->task.reset();
       facts.planned->problem = describe_lack(membership::Feature::kConnectors);
@@ -179,24 +199,51 @@ Result<std::string, Problems> Connectors::check(std::string_view name,
   if (const auto obstacle = connector::obstacle_of(*read)) {
     return fail(Problems{{std::string(obstacle->option) + ": " + obstacle->text}});
   }
+  constexpr auto kOptions = membership::Feature::kConnectorOptions;
+  if (const std::string_view option = connector::option_of_level_4(*read);
+      !option.empty() && !has_feature(needs_.shards.cluster().level(), kOptions)) {
+    return fail(Problems{{std::string(option) + ": " + describe_lack(kOptions)}});
+  }
   if (const auto fits = check_beside(*read, plan_); !fits) {
     return fail(Problems{fits.error()});
   }
   return config::connector_json(*read, config_.connector_settings);
 }
 
-Result<void> Connectors::test(std::string_view name) {
-  std::unique_lock lock(mutex_);
+Result<connector::Definition> Connectors::definition_of(std::string_view name) const {
+  const std::lock_guard lock(mutex_);
   const auto found = plan_.find(name);
   if (found == plan_.end() || name == kLettersName) {
     return fail(Error{"this node has no definition of the connector"});
   }
-  const Planned planned = found->second;
-  lock.unlock();
-  if (!planned.task) {
-    return fail(Error{planned.problem});
+  if (!found->second.task) {
+    return fail(Error{found->second.problem});
   }
-  return runner::try_target(planned.task->definition, surroundings_);
+  return found->second.task->definition;
+}
+
+Result<void> Connectors::test(std::string_view name) {
+  const auto definition = definition_of(name);
+  return definition ? runner::try_target(*definition, surroundings_) : fail(definition.error());
+}
+
+Result<connector::Tried> Connectors::try_message(std::string_view name,
+                                                 const connector::Sample& sample) {
+  const auto definition = definition_of(name);
+  return definition ? runner::try_sample(*definition, sample, surroundings_)
+                    : fail(definition.error());
+}
+
+Result<std::uint32_t> Connectors::skip(std::string_view name, std::string_view first_id,
+                                       std::uint32_t count) {
+  std::unique_lock lock(mutex_);
+  const auto found = slots_.find(name);
+  if (found == slots_.end() || name == kLettersName || !found->second.status().is_subscribed) {
+    return fail(Error{"the connector does not run at this node"});
+  }
+  const std::shared_ptr<runner::Board> board = found->second.board();
+  lock.unlock();
+  return board->order({std::string(first_id), count});
 }
 
 }  // namespace godwit::node

@@ -50,8 +50,13 @@ class Connectors final : public connector::Control {
   [[nodiscard]] Result<std::string, Problems> check(std::string_view name,
                                                     std::string_view definition) const override;
   [[nodiscard]] Result<void> test(std::string_view name) override;
+  [[nodiscard]] Result<connector::Tried> try_message(std::string_view name,
+                                                     const connector::Sample& sample) override;
+  [[nodiscard]] Result<std::uint32_t> skip(std::string_view name, std::string_view first_id,
+                                           std::uint32_t count) override;
 
  private:
+  [[nodiscard]] Result<connector::Definition> definition_of(std::string_view name) const;
   void look_at_letters();
   void follow(const Survey& survey);
   [[nodiscard]] ConnectorSlot::Facts facts_of(const std::string& name, const Survey& survey) const;

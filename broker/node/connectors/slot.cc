@@ -32,7 +32,7 @@ void ConnectorSlot::follow(Facts facts, const std::function<void()>& ended) {
     runner_->stop();
   }
   if (!runner_ && !facts_.is_owner) {
-    board_ = std::make_unique<runner::Board>();  // The next owner's news would not reach the old.
+    board_ = std::make_shared<runner::Board>();  // The next owner's news would not reach the old.
     skipped_ = 0;
   }
   if (!runner_ && wanted != nullptr && node_.clock.now() >= not_before_ &&
@@ -70,6 +70,7 @@ connector::Status ConnectorSlot::status() const {
   if (facts_.queue) {
     connector::draw_balance(*facts_.queue, skipped_, status);
   }
+  connector::add_unqueued(tally(), status);
   if (runner_) {
     status.is_subscribed = runner_->is_subscribed() && !runner_->is_stopped();
     status.state = runner_->is_stopped() ? "starting" : status.state;
@@ -95,7 +96,7 @@ void ConnectorSlot::raise_alarm() {
                             : facts_.obstacle.value_or("");
   } else if (!runner_ && task() == nullptr && !is_unused()) {
     alarm = now.last_error;
-  } else if (now.missing > 0) {
+  } else if (now.missing > now.missing_qos0) {
     alarm = "messages have left the queue that are neither delivered nor dead letters";
   }
   if (alarm != alarm_ && !alarm.empty()) {

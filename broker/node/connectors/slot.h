@@ -36,6 +36,7 @@ class ConnectorSlot {
   [[nodiscard]] bool is_unused() const { return !facts_.planned && !facts_.queue && !runner_; }
   [[nodiscard]] connector::Status status() const;
   [[nodiscard]] const connector::Tally& tally() const { return board_->tally(); }
+  [[nodiscard]] std::shared_ptr<runner::Board> board() const { return board_; }
 
  private:
   // Returns null unless the connector should run here.
@@ -51,7 +52,7 @@ class ConnectorSlot {
   std::optional<runner::Task> set_up_;  // The queue of dead letters has these limits.
   Instant not_before_;
   Instant quiet_until_;
-  std::unique_ptr<runner::Board> board_ = std::make_unique<runner::Board>();
+  std::shared_ptr<runner::Board> board_ = std::make_shared<runner::Board>();
   std::unique_ptr<runner::Runner> runner_;
 };
 

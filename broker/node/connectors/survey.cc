@@ -18,14 +18,17 @@ connector::QueueCounts counts_of(const shard::DurableSession& session, shard::Sh
           .dead_lettered = session.row.dead_lettered,
           .dropped = has_letters ? session.row.dropped_messages : session.row.dropped,
           .waiting_bytes = session.row.queued_bytes + session.window_bytes,
-          .oldest_age_seconds = session::whole_seconds(now - std::min(oldest, now))};
+          .oldest_age_seconds = session::whole_seconds(now - std::min(oldest, now)),
+          .filtered = session.row.filtered,
+          .qos0_dropped = session.row.qos0_dropped};
 }
 
 }  // namespace
 
 Survey take_survey(shard_server::ShardServer& server, std::span<const std::string> planned) {
   const shard_server::LocalShards& shards = server.shards();
-  Survey survey{.has_level = shards.identity().may_store(membership::Feature::kConnectors)};
+  Survey survey{.has_level = shards.identity().may_store(membership::Feature::kConnectors),
+                .has_qos0_queues = shards.identity().may_store(membership::Feature::kQueuedQos0)};
   for (const shard_server::LocalShard& local : shards) {
     if (!local.leadership) {
       continue;

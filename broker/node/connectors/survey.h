@@ -17,7 +17,8 @@ class ShardServer;
 namespace godwit::node {
 
 struct Survey {
-  bool has_level = false;    // The feature level allows connectors.
+  bool has_level = false;  // The feature level allows connectors.
+  bool has_qos0_queues = false;
   bool has_letters = false;  // Dead letters are under way.
   std::set<ShardId> led;
   std::map<std::string, connector::QueueCounts, std::less<>> queues;  // The key is the name.

@@ -165,9 +165,14 @@ Result<void, Fault> Connection::connect(const std::string& settings) {
   PGconn* handle = handle_.get();
   CHECK(handle != nullptr);
   PQsetErrorVerbosity(handle, PQERRORS_VERBOSE);
-  // Notices may quote payloads, and would go to the standard error.
-  const PQnoticeProcessor ignore = [](void* /*state*/, const char* /*text*/) {};
-  PQsetNoticeProcessor(handle, ignore, nullptr);
+  // Notices may quote payloads, and would go to the standard error. One says that a commit has
+  // stopped waiting for the synchronous standby; only its function is the same in all languages.
+  const PQnoticeReceiver look = [](void* has_left_behind, const PGresult* notice) {
+    const char* function = PQresultErrorField(notice, PG_DIAG_SOURCE_FUNCTION);
+    *static_cast<bool*>(has_left_behind) |=
+        function != nullptr && std::string_view(function) == "SyncRepWaitForLSN";
+  };
+  PQsetNoticeReceiver(handle, look, &has_left_standby_behind_);
   begin_round();
   for (auto step = PGRES_POLLING_WRITING; step != PGRES_POLLING_OK;) {
     if (step == PGRES_POLLING_FAILED || PQstatus(handle) == CONNECTION_BAD) {
@@ -214,6 +219,13 @@ void Connection::describe(const Statement& statement) {
   is_broken_ = is_broken_ || PQsendDescribePrepared(handle_.get(), name_of(statement)) == 0;
 }
 
+void Connection::infer_types(const std::string& text) {
+  commands_ += 2;
+  unnamed_.clear();
+  is_broken_ = is_broken_ || PQsendPrepare(handle_.get(), "", text.c_str(), 0, nullptr) == 0 ||
+               PQsendDescribePrepared(handle_.get(), "") == 0;
+}
+
 void Connection::execute(const Statement& statement, const Values& values) {
   if (is_pooled_ && unnamed_ != statement.name) {
     prepare(statement);
@@ -242,7 +254,9 @@ Result<Reply, Fault> Connection::exchange() {
     }
     const int unsent = PQconsumeInput(handle) == 0 ? -1 : PQflush(handle);
     if (collect(reply)) {
-      return reply;
+      return has_left_standby_behind_ ? fail(Fault{"the wait for the synchronous standby was "
+                                                   "cancelled, so it may lack the commit"})
+                                      : Result<Reply, Fault>(std::move(reply));
     }
     is_broken_ = is_broken_ || unsent < 0;
     awaited = unsent > 0 ? POLLIN | POLLOUT : POLLIN;

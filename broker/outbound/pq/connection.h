@@ -98,6 +98,9 @@ class Connection {
   void prepare(const Statement& statement);
   // Prepares the statement, and asks for its parameters and columns.
   void describe(const Statement& statement);
+  // Asks which types the server would give the parameters now. The text keeps its locks until the
+  // transaction ends.
+  void infer_types(const std::string& text);
   // The statement must have been prepared.
   void execute(const Statement& statement, const Values& values);
   // Counts the commands of the coming exchange, as Reply::succeeded does.
@@ -138,6 +141,7 @@ class Connection {
   bool is_pooled_ = false;
   bool is_broken_ = false;  // A command was not sent, so no later one may be, least of all COMMIT.
   bool is_stopped_ = false;
+  bool has_left_standby_behind_ = false;
 };
 
 }  // namespace godwit::pq

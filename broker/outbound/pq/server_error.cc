@@ -54,6 +54,10 @@ bool ServerError::is_about_message() const {
          state == "54001" || (is_in_parameter && (state == "42601" || state == "XX000"));
 }
 
+bool ServerError::may_be_about_message() const {
+  return state == "57014" || !meaning_of(state).passes;
+}
+
 outbound::Fault ServerError::quoted(std::string_view doing) const {
   return {fmt::format("cannot {}: {} (SQLSTATE {})", doing, excerpt(message), excerpt(state)),
           !meaning_of(state).passes};

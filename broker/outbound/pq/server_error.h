@@ -16,6 +16,8 @@ struct ServerError {
 
   // Says whether the values of a message are the cause, if the user's statement has failed.
   [[nodiscard]] bool is_about_message() const;
+  // Says whether they may be. The server's own troubles are the same for any message.
+  [[nodiscard]] bool may_be_about_message() const;
   // Quotes the server, so it is only for dead letters, and for commands that had no message.
   [[nodiscard]] outbound::Fault quoted(std::string_view doing) const;
   [[nodiscard]] outbound::Fault without_data() const;

@@ -3,6 +3,8 @@
 #include <ctime>
 #include <utility>
 
+#include "base/encoding/plain_text.h"
+#include "base/encoding/split.h"
 #include "base/os/user_file.h"
 #include "broker/net/layers/tls/pem_file.h"
 #include "broker/net/layers/tls/tls_file.h"
@@ -55,6 +57,33 @@ void check(outbound::Tls& tls, Flaws& flaws) {
   }
 }
 
+std::vector<std::string> read_headers(const std::string& path, Flaws& flaws) {
+  const auto text = path.empty() ? std::string() : os::read_text_file(path, kSecretBytesMax);
+  if (!text) {
+    flaws.push_back({"headers_file", text.error().text});
+    return {};
+  }
+  std::vector<std::string> headers;
+  std::size_t number = 0;
+  for (std::string_view line : split(*text, '\n')) {
+    ++number;
+    line = without_blanks(line.substr(0, line.find_last_not_of('\r') + 1));
+    if (line.empty() || line.starts_with('#')) {
+      continue;
+    }
+    if (const std::string_view why = outbound::why_no_header(line); !why.empty()) {
+      flaws.push_back(
+          {"headers_file", path + ": line " + std::to_string(number) + ' ' + std::string(why)});
+      return {};
+    }
+    headers.emplace_back(line);
+  }
+  if (headers.empty() && !path.empty()) {
+    flaws.push_back({"headers_file", path + " is empty, or has only comments"});
+  }
+  return headers;
+}
+
 }  // namespace
 
 Result<outbound::Tls, Flaws> read_tls(const outbound::TlsFiles& files) {
@@ -97,6 +126,7 @@ Result<outbound::Credentials, Flaws> read_credentials(const outbound::Credential
   all.other_password = passwords.back();
   all.token = read("token_file", files.token, password_in, files.token_form).front();
   all.signing_keys = read("secret_file", files.signing_key, signing_key_in, files.verifies);
+  all.headers = read_headers(files.headers, flaws);
   if (!flaws.empty()) {
     return fail(std::move(flaws));
   }
@@ -117,7 +147,8 @@ void refresh(outbound::Tls& tls) {
 
 std::vector<std::string> exposures_of(const outbound::CredentialFiles& files) {
   std::vector<std::string> texts;
-  for (const std::string& file : {files.signing_key, files.token, files.password, files.tls.key}) {
+  for (const std::string& file :
+       {files.signing_key, files.token, files.password, files.headers, files.tls.key}) {
     if (!file.empty() && os::readable_by_others(file)) {
       texts.push_back("others can read " + file + "; chmod 600");
     }
@@ -126,9 +157,11 @@ std::vector<std::string> exposures_of(const outbound::CredentialFiles& files) {
 }
 
 Result<std::shared_ptr<const net::TlsContext>, outbound::Fault> context_of(
-    const outbound::Tls& tls, const std::string& host, const std::string& application_protocol) {
+    const outbound::Tls& tls, const std::string& host, const std::string& application_protocol,
+    bool checks_host) {
   net::TlsClientSettings settings = settings_of(tls);
   settings.host = host;
+  settings.checks_host = checks_host;
   settings.application_protocol = application_protocol;
   auto context = net::TlsContext::client(settings);
   if (!context) {

@@ -25,7 +25,7 @@ void refresh(outbound::Tls& tls);
 [[nodiscard]] std::vector<std::string> exposures_of(const outbound::CredentialFiles& files);
 
 [[nodiscard]] Result<std::shared_ptr<const net::TlsContext>, outbound::Fault> context_of(
-    const outbound::Tls& tls, const std::string& host,
-    const std::string& application_protocol = {});
+    const outbound::Tls& tls, const std::string& host, const std::string& application_protocol = {},
+    bool checks_host = true);
 
 }  // namespace godwit::reader

@@ -3,6 +3,8 @@
 #include <curl/curl.h>
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include <system_error>
 
 #include "base/check.h"
@@ -110,6 +112,14 @@ std::string Transfer::content_type() const {
   curl_easy_getinfo(handle(), CURLINFO_CONTENT_TYPE, &type);
   return type == nullptr ? "" : type;
 }
+
+std::uint32_t Transfer::retry_after_seconds() const {
+  curl_off_t seconds = 0;
+  curl_easy_getinfo(handle(), CURLINFO_RETRY_AFTER, &seconds);
+  return static_cast<std::uint32_t>(std::clamp<curl_off_t>(seconds, 0, UINT32_MAX));
+}
+
+bool Transfer::has_sent_request() const { return number_of(handle(), CURLINFO_REQUEST_SIZE) > 0; }
 
 // Returning another count than the one that was given ends the transfer.
 std::size_t Transfer::on_head(char* /*bytes*/, std::size_t /*one*/, std::size_t count, void* self) {

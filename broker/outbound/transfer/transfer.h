@@ -44,6 +44,9 @@ class Transfer {
   // Returns 0 if no status has arrived.
   [[nodiscard]] long status() const;
   [[nodiscard]] std::string content_type() const;
+  // Returns 0 if the answer has no Retry-After.
+  [[nodiscard]] std::uint32_t retry_after_seconds() const;
+  [[nodiscard]] bool has_sent_request() const;
   [[nodiscard]] const std::string& body() const { return body_; }
   [[nodiscard]] bool is_too_long() const { return received_ > bytes_max_; }
   // Takes a CURLcode.

@@ -31,12 +31,23 @@ struct Will {
   friend bool operator==(const Will&, const Will&) = default;
 };
 
+// Says which messages of QoS 0 the queue of a session takes (docs/internals/qos0-queues.md).
+enum class QueuedQos0 : std::uint8_t { kNone, kRetained, kAll };
+[[nodiscard]] constexpr bool takes(QueuedQos0 choice, bool retain) {
+  return choice == QueuedQos0::kAll || (choice == QueuedQos0::kRetained && retain);
+}
+// A number that a later version has given a meaning stands for the widest choice.
+[[nodiscard]] constexpr QueuedQos0 to_queued_qos0(std::uint32_t number) {
+  return number < 2 ? static_cast<QueuedQos0>(number) : QueuedQos0::kAll;
+}
+
 // These choices need feature level 3. Each of the others needs the first.
 struct QueueChoices {
   bool is_counted = false;
   bool refuses = false;
   bool dead_letters = false;
   bool takes_nothing = false;
+  QueuedQos0 qos0 = QueuedQos0::kNone;  // It needs feature level 4.
   friend bool operator==(const QueueChoices&, const QueueChoices&) = default;
 };
 
@@ -227,6 +238,7 @@ enum class AckKind : std::uint8_t {
   kPubackRefused = 9,  // PUBACK with a reason code of 0x80 or more.
   kTooLarge = 10,      // The message exceeds the client's Maximum Packet Size.
   kDenied = 11,        // The rules do not let the client see the message.
+  kFiltered = 12,      // PUBACK of a connector that has left the message out; from level 4 on.
 };
 struct Ack {
   AckKind kind = AckKind::kPuback;

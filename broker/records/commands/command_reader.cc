@@ -51,25 +51,25 @@ class CommandReader {
     return attach;
   }
   Command read(pb::Open& from) {
-    Open open{
-        .tenant = TenantId(from.tenant()),
-        .client_id = std::move(*from.mutable_client_id()),
-        .user_name = std::move(*from.mutable_user_name()),
-        .client_hash = from.client_hash(),
-        .attachment = Attachment(from.attachment()),
-        .connection = ConnectionNumber(from.connection()),
-        .clean_start = from.clean_start(),
-        .expiry_interval_seconds = from.expiry_interval_seconds(),
-        .receive_maximum = fields_.receive_maximum(from.receive_maximum()),
-        .queue_messages_max = from.queue_messages_max(),
-        .queue_bytes_max = from.queue_bytes_max(),
-        .number = from.number(),
-        .registered = Epoch(from.registered()),
-        .is_name_ignored = from.is_name_ignored(),
-        .namesake_until = Epoch(from.namesake_until()),
-        .choices = {from.is_counted(), from.refuses(), from.dead_letters(), from.takes_nothing()},
-        .login = login_in(from),
-        .yields_after = Epoch(from.yields_after())};
+    Open open{.tenant = TenantId(from.tenant()),
+              .client_id = std::move(*from.mutable_client_id()),
+              .user_name = std::move(*from.mutable_user_name()),
+              .client_hash = from.client_hash(),
+              .attachment = Attachment(from.attachment()),
+              .connection = ConnectionNumber(from.connection()),
+              .clean_start = from.clean_start(),
+              .expiry_interval_seconds = from.expiry_interval_seconds(),
+              .receive_maximum = fields_.receive_maximum(from.receive_maximum()),
+              .queue_messages_max = from.queue_messages_max(),
+              .queue_bytes_max = from.queue_bytes_max(),
+              .number = from.number(),
+              .registered = Epoch(from.registered()),
+              .is_name_ignored = from.is_name_ignored(),
+              .namesake_until = Epoch(from.namesake_until()),
+              .choices = {from.is_counted(), from.refuses(), from.dead_letters(),
+                          from.takes_nothing(), to_queued_qos0(from.queued_qos0())},
+              .login = login_in(from),
+              .yields_after = Epoch(from.yields_after())};
     if (from.has_will()) {
       open.will = will(*from.mutable_will());
     }
@@ -131,7 +131,7 @@ class CommandReader {
     return Qos2Release{owned(from), fields_.packet_id(from.packet_id())};
   }
   Ack ack(std::uint64_t kind, std::uint64_t packet_id) {
-    fields_.expect(kind >= 1 && kind <= static_cast<std::uint64_t>(AckKind::kDenied));
+    fields_.expect(kind >= 1 && kind <= static_cast<std::uint64_t>(AckKind::kFiltered));
     return {static_cast<AckKind>(kind), fields_.packet_id(packet_id)};
   }
 

@@ -82,6 +82,7 @@ class Writer {
     to.set_refuses(open.choices.refuses);
     to.set_dead_letters(open.choices.dead_letters);
     to.set_takes_nothing(open.choices.takes_nothing);
+    to.set_queued_qos0(static_cast<std::uint32_t>(open.choices.qos0));
     write_login(to, open.login);
     to.set_yields_after(open.yields_after.value());
   }

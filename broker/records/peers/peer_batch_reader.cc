@@ -342,6 +342,7 @@ class PeerBatchReader {
     opened.client_hash = from.client_hash();
     opened.serial = from.serial();
     opened.is_counted = from.is_counted();
+    opened.queued_qos0 = to_queued_qos0(from.queued_qos0());
     for (pb::Subscription& one : *from.mutable_subscriptions()) {
       opened.subscriptions.push_back(records::read(fields_, one));
     }

@@ -39,6 +39,7 @@ class EventWriter {
     to.set_client_hash(opened.client_hash);
     to.set_serial(opened.serial);
     to.set_is_counted(opened.is_counted);
+    to.set_queued_qos0(static_cast<std::uint32_t>(opened.queued_qos0));
     for (Subscribe::One& one : opened.subscriptions) {
       records::write(*to.add_subscriptions(), one);
     }

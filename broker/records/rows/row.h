@@ -169,12 +169,16 @@ struct SessionRow {
   bool dead_letters = false;
   bool is_full = false;
   bool is_stalled = false;
+  QueuedQos0 queued_qos0 = QueuedQos0::kNone;
   std::optional<ShardTime> absent_since = {};  // Set if the session never expires.
   Presence presence = {};
   std::uint64_t dead_lettered = 0;
   std::uint64_t dropped = 0;
   std::uint64_t rejected = 0;
   std::uint64_t requeued = 0;
+  std::uint64_t filtered = 0;
+  std::uint64_t qos0_taken = 0;
+  std::uint64_t qos0_dropped = 0;
   Login login = {};
   StraightRow straight = {};
   friend bool operator==(const SessionRow&, const SessionRow&) = default;

@@ -64,6 +64,10 @@ void write_choices(pb::SessionRow& to, const SessionRow& row) {
   to.set_dropped(row.dropped);
   to.set_rejected(row.rejected);
   to.set_requeued(row.requeued);
+  to.set_queued_qos0(static_cast<std::uint32_t>(row.queued_qos0));
+  to.set_qos0_taken(row.qos0_taken);
+  to.set_qos0_dropped(row.qos0_dropped);
+  to.set_filtered(row.filtered);
 }
 
 void read_choices(const pb::SessionRow& from, SessionRow& row) {
@@ -76,6 +80,10 @@ void read_choices(const pb::SessionRow& from, SessionRow& row) {
   row.dropped = from.dropped();
   row.rejected = from.rejected();
   row.requeued = from.requeued();
+  row.queued_qos0 = to_queued_qos0(from.queued_qos0());
+  row.qos0_taken = from.qos0_taken();
+  row.qos0_dropped = from.qos0_dropped();
+  row.filtered = from.filtered();
 }
 
 bool fits_u16(std::uint64_t value) { return value <= UINT16_MAX; }

@@ -24,8 +24,9 @@ std::uint32_t copies_of(const MessageRecord& message, Sessions& sessions) {
     return 1;
   }
   const auto subscribers = std::ranges::count_if(
-      sessions.match(message.tenant, message.topic, message.publisher),
-      [](const Receiver& one) { return one.bits.granted_qos() != mqtt::Qos::kAtMostOnce; });
+      sessions.match(message.tenant, message.topic, message.publisher), [&](const Receiver& one) {
+        return one.bits.granted_qos() != mqtt::Qos::kAtMostOnce && may_take(*one.session, message);
+      });
   return std::max(static_cast<std::uint32_t>(subscribers), 1U);
 }
 

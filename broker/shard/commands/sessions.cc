@@ -39,7 +39,8 @@ Opened opened_of(const DurableSession& session) {
   return {.owner = session.owner(),
           .session_present = session.row.session_present,
           .serial = session.row.presence.serial,
-          .is_counted = session.row.is_counted};
+          .is_counted = session.row.is_counted,
+          .queued_qos0 = session.row.queued_qos0};
 }
 
 // Reports the route of a subscription that was made, changed or removed, if the route changes.
@@ -52,10 +53,9 @@ void tell_route(Effects& effects, const DurableSession& session, std::string_vie
   if (brings(before) != brings(after)) {
     effects.events.emplace_back(RouteChanged{session.tenant_of_route(filter), std::string(filter),
                                              brings(after), session.number});
-    if (is_announced(session, filter)) {
-      effects.events.emplace_back(RouteChanged{routing::full_queues_of(session.row.tenant),
-                                               std::string(filter), brings(after)});
-    }
+    for_each_mark(session.row, filter, [&](TenantId marked) {
+      effects.events.emplace_back(RouteChanged{marked, std::string(filter), brings(after)});
+    });
   }
 }
 
@@ -202,6 +202,7 @@ void Shard::connect(DurableSession& session, const records::Open& open) {
   session.row.queue_bytes_max = open.queue_bytes_max;
   session.row.refuses = open.choices.refuses;
   session.row.dead_letters = open.choices.dead_letters;
+  choose_qos0(session, open.choices.qos0, sessions_, *entry_.effects);
   review_fullness(session, sessions_, *entry_.effects);
   session.awaits_wills = wills_.has_any_of(open.tenant, open.client_id);
   arm_will(session, open.will, counters_);

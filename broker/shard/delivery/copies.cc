@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/telemetry/rare_branch.h"
+#include "broker/shard/delivery/full_queue.h"
 #include "broker/shard/mutant.h"
 
 namespace godwit::shard {
@@ -21,6 +22,13 @@ bool is_denied(const std::vector<records::Denial>& denials, std::string_view top
 
 std::uint64_t hash_of(const MessageRecord& message, const DurableSession& session) {
   return siphash({session.row.client_hash, session.number.value()}, as_bytes(message.topic.text()));
+}
+
+void note_denial(const DurableSession& session, const MessageRecord& message, Effects& effects) {
+  ++effects.dropped.not_authorized;
+  if (effects.traces != nullptr) {
+    effects.traces->note_drop({session.row.client_id, {}, message.topic}, "not_authorized");
+  }
 }
 
 void note_live(const MessageRecord& message, DurableSession& session) {
@@ -51,6 +59,17 @@ void Copies::give_copy(Published& published, DurableSession& session, records::Q
   needs_.delivery.give(session, std::move(copy));
 }
 
+bool Copies::admits_qos0(DurableSession& session, std::uint64_t bytes) {
+  if (SessionDelivery::sends_at_once(session) || has_room_for_qos0(session, bytes)) {
+    ++session.row.qos0_taken;
+    return true;
+  }
+  ++session.row.qos0_dropped;
+  ++needs_.entry.effects->dropped.queue_full;
+  needs_.sessions.touch(session);
+  return false;
+}
+
 void Copies::give_to_subscribers(const MessageRecord& message, Published& published,
                                  std::vector<Receiver>& receivers) {
   // The order of receivers differs between replicas, and the numbers of dead letters must not.
@@ -66,24 +85,29 @@ void Copies::give_to_subscribers(const MessageRecord& message, Published& publis
       continue;
     }
     const mqtt::Qos qos = mqtt::lower(message.qos, receiver.bits.granted_qos());
-    if (qos == mqtt::Qos::kAtMostOnce) {  // QoS 0 does not go through a log.
+    // The front has given such a message to the client.
+    if (qos == mqtt::Qos::kAtMostOnce || !may_take(*receiver.session, message)) {
       continue;
     }
-    note_live(message, *receiver.session);
+    if (!message.was_qos0) {
+      note_live(message, *receiver.session);
+    }
     // A message that is sent at once is checked by the client's node, whose rules may be newer.
     if (!needs_.entry.denials.empty() && !SessionDelivery::sends_at_once(*receiver.session) &&
         is_denied(needs_.entry.denials, message.topic.text(), receiver.session->number)) {
-      ++needs_.entry.effects->dropped.not_authorized;
-      if (needs_.entry.effects->traces != nullptr) {
-        needs_.entry.effects->traces->note_drop(
-            {receiver.session->row.client_id, {}, message.topic}, "not_authorized");
-      }
+      note_denial(*receiver.session, message, *needs_.entry.effects);
       continue;
     }
-    give_copy(published, *receiver.session,
-              {.qos = qos,
-               .retain = message.retain && receiver.bits.retain_as_published != 0,
-               .identifiers = std::move(receiver.identifiers)});
+    records::QueuedMessage copy{.qos = qos,
+                                .retain = message.retain && receiver.bits.retain_as_published != 0,
+                                .identifiers = std::move(receiver.identifiers)};
+    if (message.was_qos0) {
+      if (!admits_qos0(*receiver.session, cost_of(published.record, copy))) {
+        continue;  // So a running read still brings the retained value.
+      }
+      note_live(message, *receiver.session);
+    }
+    give_copy(published, *receiver.session, std::move(copy));
   }
 }
 
@@ -101,6 +125,7 @@ void Copies::give_retained(DurableSession& session, const records::RetainedBatch
         session.reads.is_outdated(batch.filter, hash_of(*message, session), message->version);
     if (copy.qos != mqtt::Qos::kAtMostOnce && !is_outdated) {
       copy.retain = true;  // MQTT-3.3.1-8.
+      session.row.qos0_taken += message->was_qos0 ? 1 : 0;
       give(session, rest.first(rest.size() - messages.left()), std::move(copy));
     }
   }

@@ -18,10 +18,18 @@ struct Published {
   records::SessionNumber served = {};
 };
 
+// Only a queue that has chosen so takes a message that was published at QoS 0.
+[[nodiscard]] inline bool may_take(const DurableSession& session,
+                                   const records::MessageRecord& message) {
+  return !message.was_qos0 || takes(session.row.queued_qos0, message.retain) ||
+         planted(Mutant::kEveryQueueTakesQos0);
+}
+
 class Copies {
  public:
   struct Needs {
     CurrentEntry& entry;
+    Sessions& sessions;
     Bodies& bodies;
     SessionDelivery& delivery;
   };
@@ -38,6 +46,9 @@ class Copies {
                      const records::SubscriptionRecord& options);
 
  private:
+  // Counts a message of QoS 0 as taken or as dropped.
+  [[nodiscard]] bool admits_qos0(DurableSession& session, std::uint64_t bytes);
+
   Needs needs_;
 };
 

@@ -5,6 +5,29 @@
 #include "broker/routing/route_table.h"
 
 namespace godwit::shard {
+namespace {
+
+void announce(const DurableSession& session, TenantId marked, bool add, const Sessions& sessions,
+              Effects& effects) {
+  for (records::Subscribe::One& one : sessions.subscriptions(session)) {
+    if (brings_messages(one) && !mqtt::TopicFilter::from_checked(one.filter).is_shared()) {
+      effects.events.emplace_back(RouteChanged{marked, std::move(one.filter), add});
+    }
+  }
+}
+
+}  // namespace
+
+void choose_qos0(DurableSession& session, records::QueuedQos0 choice, Sessions& sessions,
+                 Effects& effects) {
+  const records::QueuedQos0 before = std::exchange(session.row.queued_qos0, choice);
+  for (const bool retain : {false, true}) {
+    if (takes(before, retain) != takes(choice, retain)) {
+      announce(session, routing::qos0_queues_of(session.row.tenant, retain), takes(choice, retain),
+               sessions, effects);
+    }
+  }
+}
 
 void review_fullness(DurableSession& session, Sessions& sessions, Effects& effects) {
   records::SessionRow& row = session.row;
@@ -20,12 +43,7 @@ void review_fullness(DurableSession& session, Sessions& sessions, Effects& effec
     return;
   }
   sessions.touch(session);
-  for (records::Subscribe::One& one : sessions.subscriptions(session)) {
-    if (brings_messages(one) && !mqtt::TopicFilter::from_checked(one.filter).is_shared()) {
-      effects.events.emplace_back(
-          RouteChanged{routing::full_queues_of(row.tenant), std::move(one.filter), is_full});
-    }
-  }
+  announce(session, routing::full_queues_of(row.tenant), is_full, sessions, effects);
 }
 
 }  // namespace godwit::shard

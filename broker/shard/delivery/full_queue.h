@@ -1,5 +1,6 @@
-// A queue that refuses announces its filters while it is nearly full. The fronts then refuse the
-// publishes that match (docs/internals/full-queues.md).
+// A queue announces its filters under marked tenants: while it is nearly full, so that the fronts
+// refuse what matches (docs/internals/full-queues.md), and if it takes messages of QoS 0, so that
+// they send it those (docs/internals/qos0-queues.md).
 #pragma once
 
 #include <string_view>
@@ -14,12 +15,34 @@ namespace godwit::shard {
          session.row.queued_bytes + bytes <= session.row.queue_bytes_max;
 }
 
-// Says whether a filter that brings messages is announced now. A shared one never is, because its
-// messages go to other members.
-[[nodiscard]] inline bool is_announced(const DurableSession& session, std::string_view filter) {
-  return session.row.is_full && !mqtt::TopicFilter::from_checked(filter).is_shared();
+// QoS 0 fills only half of a queue. So it alone never pushes out an acknowledged message, and makes
+// no queue refuse.
+[[nodiscard]] inline bool has_room_for_qos0(const DurableSession& session, std::uint64_t bytes) {
+  return session.queue.size() < session.row.queue_messages_max / 2 &&
+         session.row.queued_bytes + bytes <= session.row.queue_bytes_max / 2;
 }
 
+// Visits the marked tenants under which a filter that brings messages is announced now. A shared
+// one never is, because its messages go to other members.
+template <class Visit>
+void for_each_mark(const records::SessionRow& row, std::string_view filter, Visit visit) {
+  if ((!row.is_full && row.queued_qos0 == records::QueuedQos0::kNone) ||
+      mqtt::TopicFilter::from_checked(filter).is_shared()) {
+    return;
+  }
+  if (row.is_full) {
+    visit(routing::full_queues_of(row.tenant));
+  }
+  for (const bool retain : {false, true}) {
+    if (takes(row.queued_qos0, retain)) {
+      visit(routing::qos0_queues_of(row.tenant, retain));
+    }
+  }
+}
+
+// Changes the choice, and with it the announcement.
+void choose_qos0(DurableSession& session, records::QueuedQos0 choice, Sessions& sessions,
+                 Effects& effects);
 // Begins or ends the announcement after a change of the queue or of its limits.
 void review_fullness(DurableSession& session, Sessions& sessions, Effects& effects);
 

@@ -69,6 +69,7 @@ WindowState state_ended_by(AckKind kind, WindowState present) {
   switch (kind) {
     case AckKind::kPuback:
     case AckKind::kPubackRefused:
+    case AckKind::kFiltered:
       return WindowState::kAwaitPuback;
     case AckKind::kPubcomp:
       return WindowState::kAwaitPubcomp;
@@ -433,6 +434,8 @@ void SessionDelivery::count_ending(DurableSession& session, const InFlight& entr
     ++effects_->dropped.cleared;
   } else if (kind == AckKind::kTooLarge) {
     letters_.note_drop(session, entry.row.message, "too_large", *effects_);
+  } else if (kind == AckKind::kFiltered) {
+    ++session.row.filtered;
   } else if (session.row.is_counted) {
     ++(kind == AckKind::kDenied ? session.row.dropped : session.row.rejected);
   }
@@ -440,7 +443,7 @@ void SessionDelivery::count_ending(DurableSession& session, const InFlight& entr
 
 void SessionDelivery::acknowledge_late(DurableSession& session, Ack ack) {
   const Place entry = session.in_flight(ack.packet_id);
-  if ((ack.kind == AckKind::kPuback || ack.kind == AckKind::kPubackRefused) &&
+  if (state_ended_by(ack.kind, WindowState::kAwaitPubcomp) == WindowState::kAwaitPuback &&
       entry != session.window.end() && entry->row.state == WindowState::kAwaitPuback) {
     acknowledge(session, ack);
   }

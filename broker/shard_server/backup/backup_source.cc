@@ -27,7 +27,9 @@ std::string_view first_line_for(shard::Shard& shard) {
     needs_level_3 = needs_level_3 || session.row.is_counted ||
                     std::ranges::any_of(session.row.formers,
                                         [](const auto& one) { return !one.grant.empty(); });
-    needs_level_4 = needs_level_4 || session.row.straight.queued > 0;
+    needs_level_4 = needs_level_4 || session.row.straight.queued > 0 ||
+                    session.row.qos0_taken > 0 ||
+                    session.row.queued_qos0 != records::QueuedQos0::kNone;
   });
   if (needs_level_4) {
     return kThirdFormatFirstLine;

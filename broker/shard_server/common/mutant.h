@@ -126,6 +126,7 @@ enum class Mutant : std::uint32_t {
   kForgetsKnownRemovals = 738,   // After a restart, a removed witness counts until all report.
   kOvertakesOwnLane = 742,       // On a single node, a will or an outbox overtakes the lane.
   kParkedInAnyOrder = 743,       // A returning shard mixes up what different shards have parked.
+  kForgetsQos0Queues = 745,      // After a start, no front knows which queues take QoS 0.
 };
 
 }  // namespace godwit::shard_server

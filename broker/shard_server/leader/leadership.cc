@@ -82,6 +82,8 @@ void Leadership::open(Request request, NodeId asker, bool has_lease, Answers& an
   }
   if (!needs_.identity.may_store(Feature::kQueueChoices)) {
     command.choices = {};
+  } else if (!needs_.identity.may_store(Feature::kQueuedQos0)) {
+    command.choices.qos0 = records::QueuedQos0::kNone;
   }
   const shard::DurableSession* there = shard().sessions().find(command.tenant, command.client_id);
   if (auto event = registrar_.answer_of(command, there, asker, has_lease)) {

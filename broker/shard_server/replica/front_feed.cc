@@ -10,14 +10,18 @@
 namespace godwit::shard_server {
 
 void for_each_route_of(shard::Shard& shard, const std::function<void(const RouteTold&)>& visit) {
+  const auto visit_filter = [&](const shard::DurableSession& session, const std::string& filter) {
+    visit({shard.id(), session.tenant_of_route(filter), filter, true});
+    shard::for_each_mark(session.row, filter, [&](TenantId marked) {
+      if (!routing::is_of_qos0_queues(marked) || !planted(Mutant::kForgetsQos0Queues)) {
+        visit({shard.id(), marked, filter, true});
+      }
+    });
+  };
   shard.sessions().for_each([&](const shard::DurableSession& session) {
     for (const records::Subscribe::One& one : shard.sessions().subscriptions(session)) {
-      if (!shard::brings_messages(one)) {
-        continue;
-      }
-      visit({shard.id(), session.tenant_of_route(one.filter), one.filter, true});
-      if (shard::is_announced(session, one.filter)) {
-        visit({shard.id(), routing::full_queues_of(session.row.tenant), one.filter, true});
+      if (shard::brings_messages(one)) {
+        visit_filter(session, one.filter);
       }
     }
   });

@@ -112,6 +112,7 @@ SENSIBLE = {
     "connector.name": "far",
     "connector.url": "mqtts://127.0.0.1:1",
     "connector.out": "a",
+    "stamp.filter": "a",
     "authenticator.name": "fleet",
     "authenticator.jwks_url": "https://127.0.0.1:1",
     "authenticator.key_file": "",

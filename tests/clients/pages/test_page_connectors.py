@@ -40,6 +40,24 @@ class PageConnectorsTest(WithPage, SteeredNode):
         page.click("Pause")
         page.expect("Paused")
 
+    def test_a_message_is_tried_and_one_is_skipped(self):
+        page = self.page
+        self.begin()
+        self.define(select="select payload ->> 'a' as payload from message")
+        self.hook.answer = 500
+        self.admin.publish(f"out/{MARKUP}", '{"a": 1}')
+        self.open_page(self.admin.port, self.tokens["all"], "connectors")
+        page.do("Try a message", {"Topic": "out/1", "Payload": json.dumps({"a": MARKUP})}, "Try")
+        page.expect("Sent", "New payload", within="dialog")
+        self.inspect("connector-try")
+        page.do({"Select": "select 1 where 0"}, "Try")
+        page.expect("Filtered", within="dialog")
+        page.click("Close")
+        page.expect("Held up by")
+        self.confirm("Skip message")
+        page.expect("1 taken = 0 delivered + 0 waiting + 1 dead", "skipped")
+        self.assertEqual(page.count("main img"), 0)
+
     def test_a_connector_is_defined_edited_and_removed(self):
         page = self.page
         self.begin()

@@ -14,6 +14,10 @@ COMMIT_TOO_LARGE = 28
 PARTITIONS = 16
 
 
+def library_version():
+    return ctypes.CDLL("librdkafka.so.1").rd_kafka_version()
+
+
 class MockCluster:
     """Within `with`, it runs on a thread of this process, and listens on loopback."""
 
@@ -55,6 +59,10 @@ class MockCluster:
 
     def fail_topic(self, topic, error):
         self._call("topic_set_error", topic.name.encode(), error)
+
+    def set_leader(self, topic, partition, broker):
+        """-1 stands for none."""
+        assert self._call("partition_set_leader", topic.name.encode(), partition, broker) == 0
 
     def fail_next(self, request, *errors):
         self._call("push_request_errors_array", request, ctypes.c_size_t(len(errors)), (ctypes.c_int * len(errors))(*errors))

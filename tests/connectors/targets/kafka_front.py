@@ -27,7 +27,7 @@ def read_frame(stream):
     return data
 
 
-def login(mechanism):
+def login(mechanism, compares_nonce):
     """Is sent the client's texts. Yields each answer, or None to refuse, and whether the login is done."""
     first = yield
     if mechanism == "PLAIN":
@@ -36,6 +36,8 @@ def login(mechanism):
     digest = "sha" + mechanism.removeprefix("SCRAM-SHA-")
     challenge = first.removeprefix(f"n,,n={USER},".encode()) + b"more,s=" + base64.b64encode(b"salt") + b",i=4096"
     last, _, proof = (yield challenge, False).rpartition(b",p=")
+    if compares_nonce and last.partition(b",")[2] != challenge.partition(b",")[0]:
+        yield None, False
     said = b",".join([first[3:], challenge, last])
     salted = hashlib.pbkdf2_hmac(digest, PASSWORD.encode(), b"salt", 4096)
     key = hmac.digest(salted, b"Client Key", digest)
@@ -53,6 +55,7 @@ class Front(Server):
         self._broker_port = int(cluster.servers.rpartition(":")[2])
         self._hanging = ()
         self.mechanism = mechanism
+        self.compares_nonce = False  # Kafka 4 does.
         self.batch_bytes_max = 1 << 30
         self.answered = collections.Counter()
         self.swallowed = 0
@@ -72,7 +75,7 @@ class Front(Server):
         with (self.tls.wrap_socket(plain.dup(), server_side=True) if self.tls else plain as client,
               socket.create_connection(("127.0.0.1", self._broker_port)) as broker,
               client.makefile("rb") as requests, broker.makefile("rb") as answers):
-            steps, is_known = login(self.mechanism), self.mechanism is None
+            steps, is_known = login(self.mechanism, self.compares_nonce), self.mechanism is None
             next(steps)
             while True:
                 request = read_frame(requests)

@@ -1,4 +1,4 @@
-"""Debian's RabbitMQ on loopback, with and without TLS. It is dear to start, so tests share one."""
+"""RabbitMQ on loopback, with and without TLS. It is dear to start, so tests share one."""
 
 import contextlib
 import os
@@ -6,6 +6,7 @@ import pathlib
 import subprocess
 import tempfile
 
+import conda_tools
 import pika
 
 from kit.broker import wait_until
@@ -22,12 +23,20 @@ ERLANG_FLAGS = "-start_epmd false -kernel inet_dist_use_interface {127,0,0,1} +S
 
 
 class RabbitMq:
-    """Runs within `with`. Its certificate is for 127.0.0.1 only."""
+    """Debian's, or version 4 from conda-forge. Runs within `with`. Its certificate is for 127.0.0.1 only."""
+
+    def __init__(self, is_version_4=False):
+        self._programs, self._path = PROGRAMS, os.defpath
+        if is_version_4:
+            prefix = conda_tools.install(conda_tools.RABBITMQ, "rabbitmq-server").parent.parent
+            if not prefix.exists():
+                raise AssertionError("RabbitMQ 4 cannot be installed; it needs micromamba and conda-forge")
+            self._programs, self._path = prefix / "lib/rabbitmq/sbin", f"{prefix}/bin:{os.defpath}"
 
     def __enter__(self):
         with contextlib.ExitStack() as stack:
             self.folder = folder = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="godwit-rabbitmq-")))
-            self.port, self.tls_port, names_port, erlang_port = reserve_ports(4)
+            self.port, self.tls_port, self.mqtt_port, names_port, erlang_port = reserve_ports(5)
             self.authority = Authority(folder)
             self._write_files()
             own = {"NODENAME": "rabbit@localhost", "DIST_PORT": erlang_port, "CONFIG_FILE": folder / "rabbitmq.conf",
@@ -35,7 +44,7 @@ class RabbitMq:
                    "ADVANCED_CONFIG_FILE": folder / "none.config", "ENABLED_PLUGINS_FILE": folder / "plugins",
                    "MNESIA_BASE": folder / "data"}
             self._environment = {
-                "PATH": os.defpath, "LANG": "C.UTF-8", "HOME": str(folder), "ERL_FLAGS": ERLANG_FLAGS,
+                "PATH": self._path, "LANG": "C.UTF-8", "HOME": str(folder), "ERL_FLAGS": ERLANG_FLAGS,
                 "ERL_EPMD_PORT": str(names_port), "ERL_EPMD_ADDRESS": "127.0.0.1",
                 "RUNNING_UNDER_SYSTEMD": "true",  # The script then becomes the server, which a signal can kill.
                 **{f"RABBITMQ_{name}": str(value) for name, value in own.items()}}
@@ -57,9 +66,12 @@ class RabbitMq:
             "ssl_options.cacertfile": self.authority.certificate, "ssl_options.certfile": own.certificate,
             "ssl_options.keyfile": own.key, "ssl_options.verify": "verify_peer", "ssl_options.fail_if_no_peer_cert": "false",
             "auth_mechanisms.1": "PLAIN", "auth_mechanisms.2": "EXTERNAL", "ssl_cert_login_from": "common_name",
-            "default_user": USER, "default_pass": PASSWORD, "max_message_size": PAYLOAD_BYTES_MAX}
+            "default_user": USER, "default_pass": PASSWORD, "max_message_size": PAYLOAD_BYTES_MAX,
+            "mqtt.listeners.tcp.1": f"127.0.0.1:{self.mqtt_port}"}
+        if self._programs != PROGRAMS:
+            settings["mqtt.max_packet_size_authenticated"] = PAYLOAD_BYTES_MAX  # Version 4 starts with no larger one.
         (self.folder / "rabbitmq.conf").write_text("".join(f"{name} = {value}\n" for name, value in settings.items()))
-        (self.folder / "plugins").write_text("[rabbitmq_auth_mechanism_ssl].")
+        (self.folder / "plugins").write_text("[rabbitmq_auth_mechanism_ssl, rabbitmq_mqtt].")
 
     def _run(self, *command):
         with open(self.folder / "output", "ab") as output:
@@ -68,7 +80,7 @@ class RabbitMq:
 
     def start(self):
         if self._process is None:
-            self._process = self._run(PROGRAMS / "rabbitmq-server")
+            self._process = self._run(self._programs / "rabbitmq-server")
             wait_until(self._serves, "RabbitMQ to start", START_SECONDS)
 
     def _serves(self):
@@ -86,7 +98,7 @@ class RabbitMq:
             self._process = None
 
     def control(self, *words):
-        subprocess.run([PROGRAMS / "rabbitmqctl", *words], env=self._environment, check=True, stdout=subprocess.DEVNULL,
+        subprocess.run([self._programs / "rabbitmqctl", *words], env=self._environment, check=True, stdout=subprocess.DEVNULL,
                        timeout=START_SECONDS)
 
     @contextlib.contextmanager

@@ -1,7 +1,7 @@
 """Python's HTTP server as the target of a webhook.
 
     hook = Webhook().start()
-    hook.answer = 503    # Or HANG, or a function from a Request to one of these, or to raw bytes.
+    hook.answer = 503    # Or HANG, or a function from a Request to one of these, or to raw bytes; none close the connection.
     hook.url, hook.requests, hook.messages(), hook.payloads()
     hook.kill()          # `start` brings it back on the same port.
 """
@@ -44,11 +44,16 @@ class Handler(http.server.BaseHTTPRequestHandler):
         body = self.rfile.read(size)
         if len(body) < size:
             return
-        parsed = json.loads(body)
+        try:
+            parsed = json.loads(body)
+        except ValueError:
+            parsed = []
         shown = self.connection.getpeercert() if isinstance(self.connection, ssl.SSLSocket) else None
         answer = self.server.take(Request(self.path, self.headers, body, parsed if isinstance(parsed, list) else [parsed], shown))
         if answer == HANG:
             self.rfile.read()
+        elif not answer:
+            self.close_connection = True
         else:
             self.wfile.write(answer)
 

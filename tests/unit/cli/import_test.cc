@@ -252,16 +252,16 @@ TEST_F(Import, names_each_line_that_it_does_not_translate_and_no_secret) {
       "connection far\x1B[2J\naddress far:1883\nremote_password secret\ntopic # both\n"
       "password_file users\n");
   for (const char* part :
-       {"allows more than Mosquitto did:\n", "m.conf:1: clientid_prefixes", "m.conf:2: queue_qos0",
-        "m.conf:3: new_option", "m.conf:4: this line", "m.conf:5: the bridge `far\\u001B",
-        "m.conf:8: topic", "users:1: the user `anna`", "users:2: "}) {
+       {"allows more than Mosquitto did:\n", "m.conf:1: clientid_prefixes",
+        "queue_qos0_messages: a", "m.conf:3: new_option", "m.conf:4: this line",
+        "m.conf:5: the bridge `far\\u001B", "users:1: the user `anna`", "users:2: "}) {
     EXPECT_THAT(said, HasSubstr(part));
   }
   EXPECT_THAT(said, AllOf(Not(HasSubstr("secret")), Not(HasSubstr("\x1B"))));
   EXPECT_EQ(folder_.read("out/godwit.passwords"), "");
 }
 
-TEST_F(Import, makes_a_connector_for_each_pair_of_prefixes) {
+TEST_F(Import, makes_one_connector_of_each_bridge) {
   const std::string said = imported(
       "connection a.b\naddresses ::1:1884 second\nclientid id\nbridge_protocol_version mqttv311\n"
       "topic # both 2 l/ r/\ntopic \"x y\" in 1 # remark\ntopic z\nrestart_timeout 5 60\n"
@@ -272,36 +272,27 @@ TEST_F(Import, makes_a_connector_for_each_pair_of_prefixes) {
 name = "a-b"
 kind = "mqtt"
 url = "mqtt://[::1]:1884"
-out = ["#"]
-in = ["#"]
-local_prefix = "l/"
-remote_prefix = "r/"
+tries_max = 3
 pause_seconds_max = 60
-client_id = "id-1"
-protocol = "5.0"
+client_id = "id"
+protocol = "3.1.1"
+topics = ["# both 2 l/ r/", "\"x y\" in 1", "z out 0"]
+copy_retained = true
+try_private = true
 
 [[connector]]
 name = "a-b-2"
 kind = "mqtt"
-url = "mqtt://[::1]:1884"
-out = ["z"]
-in = ["x y"]
-pause_seconds_max = 60
-client_id = "id-2"
-protocol = "5.0"
-
-[[connector]]
-name = "a-b-3"
-kind = "mqtt"
 url = "mqtts://far:1883"
-out = ["a"]
+tries_max = 3
 protocol = "3.1.1"
 retain = false
+topics = ["a out 0"]
+copy_retained = true
+try_private = true
 )");
   EXPECT_THAT(said, AllOf(HasSubstr("m.conf:2: addresses: only the first"),
-                          HasSubstr("has to speak MQTT 5.0"), HasSubstr("m.conf:13: bridge_new")));
-  EXPECT_THAT(allowed_more("connection a\naddress far\ntopic #\ntopic # in 1 far/ \"\"\n"),
-              HasSubstr("may go out again"));
+                          HasSubstr("m.conf:5: topic"), HasSubstr("m.conf:13: bridge_new")));
 }
 
 TEST_F(Import, leaves_out_a_bridge_that_is_wrong_or_would_lose_its_protection) {

@@ -6,6 +6,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "base/encoding/split.h"
 #include "broker/config/load.h"
 #include "broker/config/options/table.h"
 #include "broker/config/print/reference.h"
@@ -63,6 +64,11 @@ TEST(ConfigTable, defaults_and_bounds_of_each_option_can_be_written_and_read_bac
     if (const auto* text = std::get_if<std::string>(&standard)) {
       values.emplace_back(*text);
     }
+    if (option.type == OptionType::kChoice) {
+      for (const std::string_view choice : split(option.choices, ' ')) {
+        values.emplace_back(std::string(choice));
+      }
+    }
     if (const auto* truth = std::get_if<bool>(&standard)) {
       values = {*truth, !*truth};
     }
@@ -85,6 +91,8 @@ TEST(ConfigTable, defaults_and_bounds_of_each_option_can_be_written_and_read_bac
       const OptionValue kept = option.field.read(config, 0);
       if (const auto* number = std::get_if<std::int64_t>(&value)) {
         EXPECT_EQ(std::get<std::int64_t>(kept), *number);
+      } else if (option.type == OptionType::kChoice) {
+        EXPECT_EQ(std::get<std::string>(kept), std::get<std::string>(value));
       }
     }
   }

@@ -10,6 +10,7 @@
 #include "broker/config/load.h"
 #include "broker/config/print/show.h"
 #include "broker/connector/checks.h"
+#include "broker/connector/routes.h"
 #include "tests/testkit/temporary_folder.h"
 
 namespace godwit::config {
@@ -212,7 +213,7 @@ TEST_F(ConnectorOptions, a_queue_rule_needs_a_name_but_no_limit) {
 
 TEST(ConnectorOverlap, needs_a_topic_that_both_filters_match) {
   const auto overlap = [](const char* out, const char* in) {
-    return connector::overlaps({.name = "a", .out = {out}, .in = {in}});
+    return connector::Routes({.name = "a", .out = {out}, .in = {in}}).overlap();
   };
   EXPECT_TRUE(overlap("a/+", "+/b"));
   EXPECT_TRUE(overlap("a", "a/#"));

@@ -79,21 +79,21 @@ class ConnectorSession : public testing::Test, private Clock {
 TEST_F(ConnectorSession, ANewAttemptGetsWhatWasNotDeliveredUnderTheSameId) {
   give(1);
   give(2);
-  EXPECT_EQ(session.next()->id, "abc-77-1");
-  session.delivered(*session.next());
+  EXPECT_EQ(session.out().next()->id, "abc-77-1");
+  session.out().delivered(*session.out().next());
   EXPECT_THAT(sent(), IsEmpty());
   session.attempt_has_ended();
-  const Outgoing* again = session.next();
+  const Outgoing* again = session.out().next();
   EXPECT_EQ(again->id, "abc-77-1");
   EXPECT_TRUE(again->publish.properties.empty());
-  EXPECT_EQ(session.next(), nullptr);
-  session.delivered(*again);
+  EXPECT_EQ(session.out().next(), nullptr);
+  session.out().delivered(*again);
   EXPECT_THAT(sent(), ElementsAre("ack 1", "ack 2"));
 }
 
 TEST_F(ConnectorSession, ARejectedMessageStaysUntilItsLetterIsAccepted) {
   give(9);
-  session.reject(*session.next(), "no");
+  session.out().reject(*session.out().next(), "no");
   EXPECT_THAT(sent(), IsEmpty());
   session.letter_queue_exists();
   EXPECT_THAT(sent(), ElementsAre("$dead/rejected/t"));
@@ -101,14 +101,14 @@ TEST_F(ConnectorSession, ARejectedMessageStaysUntilItsLetterIsAccepted) {
   EXPECT_THAT(sent(), IsEmpty());
   time = session.next_due();
   EXPECT_THAT(sent(), ElementsAre("$dead/rejected/t"));
-  EXPECT_TRUE(session.is_rejecting());
+  EXPECT_TRUE(session.out().is_rejecting());
   answer(2);
   EXPECT_THAT(sent(), ElementsAre("nack 9"));
 }
 
 TEST_F(ConnectorSession, ALetterMakesNoLetter) {
   give(1, "$dead/expired/t");
-  session.reject(*session.next(), "no");
+  session.out().reject(*session.out().next(), "no");
   EXPECT_THAT(sent(), ElementsAre("nack 1"));
 }
 
@@ -152,11 +152,11 @@ TEST_F(ConnectorSession, TheRateSpacesMessages) {
   definition.messages_per_second_max = 2;
   give(1);
   give(2);
-  EXPECT_NE(session.next(), nullptr);
-  EXPECT_EQ(session.next(), nullptr);
+  EXPECT_NE(session.out().next(), nullptr);
+  EXPECT_EQ(session.out().next(), nullptr);
   EXPECT_EQ(session.next_due() - time, milliseconds(480));
   time = session.next_due();
-  EXPECT_NE(session.next(), nullptr);
+  EXPECT_NE(session.out().next(), nullptr);
 }
 
 TEST_F(ConnectorSession, Qos0IsBounded) {

@@ -37,6 +37,35 @@ class Level4Test : public testing::Test {
   records::Attachment attachment_ = kit_.attach();
 };
 
+TEST_F(Level4Test, a_dropped_value_at_qos_0_hides_no_retained_one) {
+  const records::Owned by = kit_.open("a", {.receive_maximum = 1,
+                                            .queue_messages_max = 2,
+                                            .choices = {.qos0 = records::QueuedQos0::kAll}});
+  kit_.apply(
+      records::Subscribe{by, {{"#", {.qos = mqtt::Qos::kAtLeastOnce, .retained_pending = true}}}});
+  kit_.publish({{"sent", "x"}, {"queued", "x"}});
+  const std::string live = record({"t", "new", mqtt::Qos::kAtMostOnce, true});
+  kit_.publish_records(std::string(std::string_view(records::for_queues(live))), 1);
+  ASSERT_EQ(session_of(by).row.qos0_dropped, 1U);
+  kit_.apply(records::RetainedBatch{by, "#", record({.topic = "t", .payload = "new"}), true});
+  EXPECT_EQ(session_of(by).queue.size(), 2U);
+}
+
+TEST(ModeChanges, leave_a_keeper_barred_in_a_cluster) {
+  ShardKit kit;
+  kit.attach();
+  for (const char* client : {"$amqp/$kept/ann/queue/t", "worker"}) {
+    kit.apply(
+        records::Subscribe{kit.open(client), {{"$share/g/t", {.qos = mqtt::Qos::kAtLeastOnce}}}});
+  }
+  GroupSet wanted;
+  std::vector<bool> barred;
+  for (const auto& command : first_entry(kit.shard(), {.to_cluster = true}, wanted).commands) {
+    barred.push_back(std::get<records::Subscribe>(command).subscriptions.front().options.is_barred);
+  }
+  EXPECT_THAT(barred, testing::UnorderedElementsAre(true, false));
+}
+
 class ShardCutoffs : public Level4Test {
  protected:
   const records::CutoffTable& cutoffs() { return kit_.shard().lanes().cutoffs(); }

@@ -1,6 +1,7 @@
 // These routes show, test and change connectors.
 #include <fmt/format.h>
 
+#include "base/encoding/base64.h"
 #include "broker/admin/api/connectors/connector_changes.h"
 #include "broker/admin/api/connectors/survey.h"
 #include "broker/admin/api/masked_options.h"
@@ -11,8 +12,9 @@ struct ConnectorFacts : connector::Status {
   std::optional<std::string> owner;
 };
 GODWIT_FIELDS(ConnectorFacts, name, kind, source, owner, state, is_subscribed, last_error,
-              last_error_milliseconds, taken, delivered, waiting, dead, missing, waiting_bytes,
-              oldest_age_seconds, received);
+              last_error_milliseconds, taken, delivered, filtered, waiting, dead, missing,
+              missing_qos0, waiting_bytes, oldest_age_seconds, first_id, first_topic, received,
+              lag);
 
 struct ConnectorDetails : ConnectorFacts {};
 template <>
@@ -24,6 +26,15 @@ struct Fields<ConnectorDetails> {
     visit("definition", ObjectText{self.definition});
   }
 };
+
+struct ConnectorTried : connector::Tried {};
+GODWIT_FIELDS(ConnectorTried, outcome, error, topic, payload, columns);
+
+struct ConnectorSkipped {
+  std::string message;
+  std::uint32_t skipped = 0;
+};
+GODWIT_FIELDS(ConnectorSkipped, message, skipped);
 
 namespace {
 
@@ -89,6 +100,117 @@ Outcome<Done> test_connector(const Call& call) {
       seen->status.kind == "webhook" ? ", so path, login and signature are not checked" : "")};
 }
 
+Outcome<ConnectorTried> try_connector(const Call& call) {
+  const auto seen = find_connector(call);
+  if (!seen) {
+    return fail(seen.error());
+  }
+  connector::Sample sample{call.text("topic"),
+                           call.text("encoding") == "base64"
+                               ? call.text("payload")
+                               : to_base64(as_bytes(call.text("payload"))),
+                           {},
+                           call.has("select") ? std::optional(call.text("select")) : std::nullopt};
+  const Json properties = parse_json(call.text("properties")).value_or(Json::object());
+  for (const auto& [name, value] : properties.items()) {
+    sample.properties.push_back(
+        {name, value.is_string() ? value.get<std::string>() : text_of(value)});
+  }
+  const auto gathered = call.ask(SampleQuestion{call.text("name"), sample}, seen->node);
+  if (gathered.replies.empty()) {
+    return problem(kUnavailable, "There is no result." + sentences_about(gathered.missing));
+  }
+  const SampleReply& reply = gathered.replies.front().second;
+  if (reply.fault) {
+    return problem(kInvalid, "The message cannot be tried: " + *reply.fault);
+  }
+  return ConnectorTried{reply.tried};
+}
+
+Outcome<ConnectorSkipped> skip_messages(const Call& call) {
+  const auto seen = find_connector(call);
+  if (!seen) {
+    return fail(seen.error());
+  }
+  const connector::Status& status = seen->status;
+  if (status.first_id.empty()) {
+    return problem(kRefused,
+                   status.state == "paused"
+                       ? "Nothing is skipped. Resume the connector first."
+                       : "Nothing is skipped, because no message holds the connector up.");
+  }
+  const std::string id = call.has("id") ? call.text("id") : status.first_id;
+  const auto gathered = call.ask(SkipQuestion{call.text("name"), id, call.number("count")},
+                                 seen->node, kTrialAnswerTime);
+  if (gathered.replies.empty()) {
+    return problem(kUnconfirmed, "It is unknown whether a message was skipped." +
+                                     sentences_about(gathered.missing));
+  }
+  const SkipReply& reply = gathered.replies.front().second;
+  if (reply.fault) {
+    return problem(kRefused, fmt::format("At node {}, {}.", seen->node, *reply.fault));
+  }
+  return ConnectorSkipped{
+      fmt::format(
+          "Messages skipped: {}, beginning with {}. `godwit ctl dead list --reason skipped` "
+          "shows them.",
+          reply.skipped, id),
+      reply.skipped};
+}
+
+// These routes are about single messages.
+std::vector<Route> connector_message_routes(const Parameter& name) {
+  return {
+      {.method = "POST",
+       .path = "connectors/{name}/skip",
+       .role = Role::kSteer,
+       .command = "connectors skip",
+       .summary = "Make a dead letter of the message that holds a connector up",
+       .parameters = {name,
+                      {.name = "id",
+                       .help = "Skip only if this is the connector's first_id",
+                       .max = 128},
+                      {.name = "count",
+                       .type = Parameter::Type::kNumber,
+                       .help = "Skip so many messages, but at most those in flight",
+                       .min = 1,
+                       .max = UINT16_MAX,
+                       .fallback = 1}},
+       .handler = &kHandler<skip_messages>,
+       .reads_replicas = false},
+      // The result may show constants of the statement, which other roles do not see.
+      {.method = "POST",
+       .path = "connectors/{name}/try",
+       .role = Role::kAll,
+       .command = "connectors try",
+       .summary = "Show what a connector would make of a message, without sending it",
+       .parameters = {name,
+                      {.name = "topic",
+                       .type = Parameter::Type::kTopic,
+                       .help = "The topic of the message"},
+                      {.name = "payload",
+                       .help = "Its payload",
+                       .is_private = true,
+                       .max = std::uint64_t{64} << 10U,
+                       .takes_json = true},
+                      {.name = "encoding",
+                       .type = Parameter::Type::kChoice,
+                       .help = "How the payload is written; else as text",
+                       .choices = "text base64"},
+                      {.name = "properties",
+                       .type = Parameter::Type::kObject,
+                       .help = "Its user properties, as a JSON object",
+                       .is_private = true,
+                       .max = std::uint64_t{16} << 10U},
+                      {.name = "select",
+                       .help = "A statement to try instead of the connector's",
+                       .is_private = true,
+                       .max = std::uint64_t{32} << 10U}},
+       .handler = &kHandler<try_connector>,
+       .reads_replicas = false},
+  };
+}
+
 }  // namespace
 
 std::vector<Route> connector_routes() {
@@ -101,7 +223,7 @@ std::vector<Route> connector_routes() {
                                .is_required = true,
                                .is_private = true,
                                .max = std::uint64_t{64} << 10U};
-  return {
+  const std::vector<Route> own = {
       {.method = "GET",
        .path = "connectors",
        .command = "connectors list",
@@ -154,6 +276,7 @@ std::vector<Route> connector_routes() {
        .handler = &kHandler<test_connector>,
        .reads_replicas = false},
   };
+  return joined({own, connector_message_routes(kName)});
 }
 
 }  // namespace godwit::admin

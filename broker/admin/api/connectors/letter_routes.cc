@@ -146,12 +146,12 @@ std::vector<Route> letter_routes() {
   constexpr Parameter kSession{.name = "session",
                                .help = "Only letters of this client id, such as $connector/NAME",
                                .min = 1};
-  constexpr Parameter kReason{
-      .name = "reason",
-      .type = Parameter::Type::kChoice,
-      .help = "Only letters with this reason",
-      .choices =
-          "queue_full expired cleared session_ended too_large rejected invalid_topic invalid_size"};
+  constexpr Parameter kReason{.name = "reason",
+                              .type = Parameter::Type::kChoice,
+                              .help = "Only letters with this reason",
+                              .choices =
+                                  "queue_full expired cleared session_ended too_large rejected "
+                                  "invalid_topic invalid_size skipped"};
   constexpr Parameter kCount{.name = "count",
                              .type = Parameter::Type::kNumber,
                              .help = "Only the first so many; else all",

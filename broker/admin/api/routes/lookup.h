@@ -5,7 +5,7 @@
 #include <optional>
 #include <vector>
 
-#include "broker/admin/agent/shard_questions.h"
+#include "broker/admin/agent/questions/shard_questions.h"
 #include "broker/admin/api/call.h"
 
 namespace godwit::admin {

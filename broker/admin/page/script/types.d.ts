@@ -168,7 +168,12 @@ declare namespace Api {
     name: string; kind: string; source: string; owner: string | null; state: string;
     last_error: string; last_error_milliseconds: number; taken: number; delivered: number;
     waiting: number; dead: number; missing: number; waiting_bytes: number;
-    oldest_age_seconds: number; received: number;
+    oldest_age_seconds: number; received: number; filtered: number; missing_qos0: number;
+    lag: number; first_id: string; first_topic: string;
+  }
+  interface Tried {
+    outcome: string; error: string; topic: string; payload: string;
+    columns: {name: string; value: string | null}[];
   }
   interface DeadLetter {
     time: string; reason: string; session: string; error: string; message: Message;

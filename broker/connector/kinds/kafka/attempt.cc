@@ -46,7 +46,7 @@ Outcome carry(Client& out, Client& in, const connector::Field& key, connector::P
       }
       return taken;
     }
-    if (!is_ready && out.is_ready() == produces && in.is_ready() == consumes) {
+    if (!is_ready && out.is_ready() == produces && consumer.is_ready() == consumes) {
       is_ready = true;
       port.ready();
     }

@@ -38,6 +38,17 @@ bool is_lasting(rd_kafka_resp_err_t error) {
 
 std::string shown(std::string_view text) { return printable(text.substr(0, kProblemBytesMax)); }
 
+// An older library repeats its nonce in the last message of SCRAM, which Kafka 4 compares exactly.
+std::string scram_advice() {
+  constexpr int kMendedIn = 0x02060100;
+  return rd_kafka_version() >= kMendedIn
+             ? ""
+             : fmt::format(
+                   "Kafka 4 refuses every SCRAM login of librdkafka {}, and needs 2.6.1 or "
+                   "later; ",
+                   rd_kafka_version_str());
+}
+
 }  // namespace
 
 Fault fault_of(std::string_view what, rd_kafka_resp_err_t error) {
@@ -47,6 +58,8 @@ Fault fault_of(std::string_view what, rd_kafka_resp_err_t error) {
 Client::Client(const connector::Definition& definition, connector::Port& port)
     : port_(port),
       timeout_(definition.timeout_seconds),
+      starts_(definition.start_at == connector::StartAt::kEnd ? Starts::kEnd : Starts::kOldest),
+      has_scram_(definition.sasl_mechanism.starts_with("SCRAM")),
       lookup_due_(port.now()),
       heard_(lookup_due_) {}
 
@@ -175,7 +188,8 @@ Outcome Client::on_error(rd_kafka_event_t* event) {
       is_lasting(error) ||
       (error == RD_KAFKA_RESP_ERR__SSL && text.find("certificate") != std::string_view::npos);
   if (needs_a_person || rd_kafka_event_error_is_fatal(event) != 0) {
-    return fail(Fault{shown(text), needs_a_person});
+    const bool is_login = error == RD_KAFKA_RESP_ERR__AUTHENTICATION && has_scram_;
+    return fail(Fault{(is_login ? scram_advice() : "") + shown(text), needs_a_person});
   }
   note_problem(text);
   return {};
@@ -198,7 +212,8 @@ Outcome Client::watch_topics() {
   }
   if (!lookup_ && port_.now() >= lookup_due_) {
     try {
-      lookup_.emplace(handle_, topics_, bell_);
+      lookup_.emplace(handle_, topics_,
+                      records_ == nullptr || port_.is_trial() ? Starts::kNone : starts_, bell_);
     } catch (const std::system_error& error) {
       return fail(Fault{fmt::format("cannot start a thread: {}", error.what())});
     }
@@ -221,6 +236,13 @@ Outcome Client::take_topics(const std::vector<Topic>& answer) {
     }
     lookup_due_ = port_.now() + kLookupRetryPause;
     return {};
+  }
+  for (std::size_t at = 0; at < answer.size(); ++at) {
+    if (answer[at].without_leader > 0 && topics_[at].without_leader == 0) {
+      port_.warn(fmt::format(
+          "{} of the {} partitions of the topic '{}' have no leader, so their records wait",
+          answer[at].without_leader, answer[at].partitions, answer[at].name));
+    }
   }
   topics_ = answer;
   is_ready_ = true;

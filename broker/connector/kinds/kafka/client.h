@@ -18,8 +18,6 @@ namespace godwit::kafka {
 
 using outbound::Fault;
 using Outcome = Result<void, Fault>;
-template <class T>
-using Owned = std::unique_ptr<T, void (*)(T*)>;
 
 // The fault is lasting if a person has to mend the cause of `error`.
 [[nodiscard]] Fault fault_of(std::string_view what, rd_kafka_resp_err_t error);
@@ -47,6 +45,7 @@ class Client {
 
   // Says whether Kafka has accepted the login and has all topics.
   [[nodiscard]] bool is_ready() const { return is_ready_; }
+  [[nodiscard]] Duration timeout() const { return timeout_; }
   [[nodiscard]] const std::vector<Topic>& topics() const { return topics_; }
   [[nodiscard]] rd_kafka_t* handle() const { return handle_; }
   [[nodiscard]] rd_kafka_queue_t* events() const { return events_; }
@@ -62,6 +61,8 @@ class Client {
 
   connector::Port& port_;
   std::chrono::seconds timeout_;
+  Starts starts_;
+  bool has_scram_;
   Sockets sockets_;
   int bell_ = -1;  // The other threads write to this eventfd.
   rd_kafka_t* handle_ = nullptr;

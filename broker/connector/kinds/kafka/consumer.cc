@@ -1,5 +1,7 @@
 #include "broker/connector/kinds/kafka/consumer.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <span>
 
@@ -10,12 +12,11 @@ namespace {
 
 constexpr Duration kCommitPause = std::chrono::milliseconds(100);
 constexpr int kRecordsPerTurnMax = 1000;
+// Kafka forgets an offset some days after its last commit, so all are committed again after so many
+// timeouts.
+constexpr int kTimeoutsPerRenewal = 10;
 // Skipped records take no room in the port, so they need a bound of their own.
 constexpr std::size_t kTakenMax = 65'536;
-
-Owned<rd_kafka_topic_partition_list_t> new_partition_list() {
-  return {rd_kafka_topic_partition_list_new(0), &rd_kafka_topic_partition_list_destroy};
-}
 
 rd_kafka_resp_err_t commit_error(rd_kafka_event_t* event) {
   if (const auto* list = rd_kafka_event_topic_partition_list(event)) {
@@ -53,8 +54,18 @@ bool Consumer::has_more() const {
 Outcome Consumer::assign_new_partitions() {
   const auto list = new_partition_list();
   for (const Topic& topic : client_.topics()) {
-    for (int& count = assigned_[topic.name]; count < topic.partitions; ++count) {
-      rd_kafka_topic_partition_list_add(list.get(), topic.name.c_str(), count);
+    if (topic.skips_old_records && !assigned_.contains(topic.name)) {
+      port_.warn(fmt::format("the group has no offsets for the topic '{}', so it begins at the end",
+                             topic.name));
+      has_unstored_starts_ = true;
+    }
+    for (int& count = assigned_[topic.name]; count < std::ssize(topic.starts); ++count) {
+      const std::int64_t start = topic.starts[static_cast<std::size_t>(count)];
+      rd_kafka_topic_partition_list_add(list.get(), topic.name.c_str(), count)->offset =
+          start < 0 ? RD_KAFKA_OFFSET_BEGINNING : start;
+      if (start >= 0) {
+        safe_[{topic.name, count}] = positions_[{topic.name, count}] = start;
+      }
     }
   }
   if (list->cnt == 0) {
@@ -110,6 +121,14 @@ Outcome Consumer::commit() {
     safe_[taken_.front().partition] = taken_.front().next_offset;
   }
   const Instant now = port_.now();
+  if (now >= lag_due_) {
+    lag_due_ = now + std::chrono::seconds(1);
+    port_.show_lag(lag());
+  }
+  if (now >= renewal_due_ && committing_.empty()) {
+    renewal_due_ = now + kTimeoutsPerRenewal * client_.timeout();
+    safe_.insert(positions_.begin(), positions_.end());  // The newer offsets stay.
+  }
   if (safe_.empty() || !committing_.empty() || now < commit_due_) {
     return client_.check_owed("a commit", owed_since_);
   }
@@ -118,6 +137,7 @@ Outcome Consumer::commit() {
   owed_since_ = std::min(owed_since_, now);
   const auto list = new_partition_list();
   for (const auto& [partition, offset] : committing_) {
+    positions_[partition] = offset;
     rd_kafka_topic_partition_list_add(list.get(), partition.first.c_str(), partition.second)
         ->offset = offset;
   }
@@ -127,6 +147,23 @@ Outcome Consumer::commit() {
     return fail(fault_of("cannot commit offsets", error));
   }
   return {};
+}
+
+// The library knows both ends of a partition from its last fetch.
+std::uint64_t Consumer::lag() const {
+  std::int64_t sum = 0;
+  for (const auto& [topic, partitions] : assigned_) {
+    for (int partition = 0; partition < partitions; ++partition) {
+      std::int64_t oldest = 0;
+      std::int64_t end = 0;
+      rd_kafka_get_watermark_offsets(client_.handle(), topic.c_str(), partition, &oldest, &end);
+      const auto known = positions_.find({topic, partition});
+      const std::int64_t next =
+          std::max({known == positions_.end() ? 0 : known->second, oldest, std::int64_t{0}});
+      sum += std::clamp<std::int64_t>(std::max(end, next) - next, 0, UINT32_MAX);
+    }
+  }
+  return static_cast<std::uint64_t>(sum);
 }
 
 Outcome Consumer::on_commit(rd_kafka_event_t* event) {
@@ -142,6 +179,7 @@ Outcome Consumer::on_commit(rd_kafka_event_t* event) {
   }
   if (error == RD_KAFKA_RESP_ERR_NO_ERROR) {
     owed_since_ = kNever;
+    has_unstored_starts_ = false;
   } else if (Fault fault = fault_of("cannot commit offsets", error); fault.is_lasting) {
     return fail(std::move(fault));
   } else {

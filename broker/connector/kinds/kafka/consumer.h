@@ -19,6 +19,8 @@ class Consumer {
   Consumer(Client& client, connector::Port& port) : client_(client), port_(port) {}
 
   Outcome turn();
+  // A restart would now go on from where this attempt has begun.
+  [[nodiscard]] bool is_ready() const { return client_.is_ready() && !has_unstored_starts_; }
   // Says whether a turn would take records now.
   [[nodiscard]] bool has_more() const;
   // Takes nothing more.
@@ -42,6 +44,7 @@ class Consumer {
   Outcome take_records();
   void take(const rd_kafka_message_t& record);
   Outcome commit();
+  [[nodiscard]] std::uint64_t lag() const;
   Outcome on_commit(rd_kafka_event_t* event);
 
   Client& client_;
@@ -52,6 +55,10 @@ class Consumer {
   Offsets safe_;
   Offsets committing_;
   Instant commit_due_;
+  Offsets positions_;  // These were committed last.
+  Instant renewal_due_;
+  Instant lag_due_;
+  bool has_unstored_starts_ = false;
   Instant owed_since_ = kNever;
   bool is_leaving_ = false;
   bool has_warned_of_own_ = false;

@@ -47,7 +47,9 @@ Outcome Producer::on_reports(rd_kafka_event_t* event) {
     } else if (!is_about_a_record(report->err)) {
       return cannot_write(client_, report->err);
     } else if (was_alone) {
-      port_.reject(*message, fault_of("Kafka refuses the record", report->err).text);
+      if (auto settled = settle_refused(*message, report->err); !settled) {
+        return settled;
+      }
     } else {
       suspects_.push_back(message);
     }
@@ -55,6 +57,16 @@ Outcome Producer::on_reports(rd_kafka_event_t* event) {
   client_.heard();
   owed_since_ = under_way_ > 0 ? port_.now() : kNever;
   return {};
+}
+
+Outcome Producer::settle_refused(const connector::Outgoing& message, rd_kafka_resp_err_t error) {
+  const Fault fault = fault_of("Kafka refuses the record", error);
+  const connector::Sequel sequel = port_.refused(message, {fault.text, true});
+  if (sequel == connector::Sequel::kAgain) {
+    suspects_.clear();
+    held_ = nullptr;
+  }
+  return sequel == connector::Sequel::kStop ? fail(fault) : Outcome();
 }
 
 const connector::Outgoing* Producer::next() {

@@ -23,6 +23,7 @@ class Producer {
 
  private:
   Outcome on_reports(rd_kafka_event_t* event);
+  Outcome settle_refused(const connector::Outgoing& message, rd_kafka_resp_err_t error);
   Outcome send();
   [[nodiscard]] const connector::Outgoing* next();
   [[nodiscard]] rd_kafka_resp_err_t produce(const connector::Outgoing& message);

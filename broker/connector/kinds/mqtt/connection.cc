@@ -6,8 +6,6 @@
 #include <thread>
 #include <utility>
 
-#include "broker/connector/checks.h"
-
 namespace godwit::bridge {
 
 using outbound::Fault;
@@ -27,24 +25,21 @@ void let_answers_gather(std::size_t in_flight) {
 
 }  // namespace
 
-Connection::Connection(const Remote& remote, mqtt::ProtocolVersion version, connector::Port& port,
-                       Outbound& outbound)
+Connection::Connection(const Remote& remote, Dialect dialect, connector::Port& port)
     : remote_(remote),
-      version_(version),
+      dialect_(dialect),
       timeout_(std::chrono::seconds(remote.definition.timeout_seconds)),
       port_(port),
-      outbound_(outbound),
-      inbound_(port),
-      subscriptions_(remote.definition, port, mqtt::is_v5(version)),
-      client_(remote.settings_for(version)),
+      outbound_(remote.definition, port),
+      inbound_(remote.definition, port),
+      subscriptions_(remote, port, dialect == Dialect::kMqtt5),
+      client_(remote.settings_for(dialect)),
       socket_(client_, *this, port.clock(), net::make_client_stream(remote.layers, random_)),
       now_(port.now()) {}
 
 End Connection::carry() {
   log_in();
-  subscribe();
   if (!end_) {
-    port_.ready();
     exchange();
   }
   leave();
@@ -76,38 +71,51 @@ void Connection::log_in() {
 }
 
 void Connection::subscribe() {
-  Instant deadline = now_ + timeout_;
-  while (!end_ && !subscriptions_.are_granted()) {
-    if (inbound_.is_full() || inbound_.owes_answers()) {
-      deadline = now_ + timeout_;  // The SUBACK may stand behind the session's backlog.
+  // The SUBACK may stand behind the session's backlog.
+  if (subscribe_by_ == kNever || inbound_.is_full() || inbound_.owes_answers()) {
+    subscribe_by_ = now_ + timeout_;
+  }
+  give_up(subscriptions_.send(client_, now_));
+  if (subscriptions_.are_granted()) {
+    subscribe_by_ = kNever;
+    if (!end_ && !std::exchange(is_ready_, true)) {
+      port_.ready();
     }
-    give_up(now_ < deadline ? subscriptions_.send(client_, now_)
-                            : Fault{"the remote broker is silent: no SUBACK in time"});
-    inbound_.advance(client_, now_);
-    turn(end_ ? now_ : deadline);
+  } else if (now_ >= subscribe_by_) {
+    give_up(Fault{"the remote broker is silent: no SUBACK in time"});
   }
 }
 
 void Connection::exchange() {
+  // The remote broker's retained messages must not replace changes that wait here.
+  const bool sends_first = remote_.definition.copy_retained && remote_.routes.overlap();
+  bool is_connected = false;
   while (!end_) {
     if (now_ >= outbound_.deadline()) {
-      return give_up(outbound_.overdue());
+      return give_up(Fault{fmt::format("the remote broker is silent: no PUBACK within {} s",
+                                       remote_.definition.timeout_seconds)});
     }
-    give_up(subscriptions_.send(client_, now_));
+    if ((sends_first || subscriptions_.are_granted()) && !std::exchange(is_connected, true)) {
+      port_.connected();
+    }
+    if (!sends_first || port_.has_caught_up()) {
+      subscribe();
+    }
     inbound_.advance(client_, now_);
-    const bool has_more = outbound_.send(client_, now_);
+    const bool has_more = !end_ && is_connected && outbound_.send(client_, now_);
     flush();
     if (!has_more && !socket_.has_output() && !inbound_.owes_answers()) {
       let_answers_gather(outbound_.in_flight());
     }
-    turn(has_more && !socket_.has_output() ? now_ : outbound_.deadline());
+    const bool goes_on = end_ || (has_more && !socket_.has_output());
+    turn(goes_on ? now_ : std::min(outbound_.deadline(), subscribe_by_));
   }
 }
 
 // Without their PUBACKs, each attempt that fails on the way out would take in the same messages.
 void Connection::leave() {
   const Instant deadline = now_ + std::chrono::seconds(2);
-  while (end_ && end_->kind == End::Kind::kFault && client_.online() && now_ < deadline) {
+  while (end_ && end_->kind != End::Kind::kDone && client_.online() && now_ < deadline) {
     inbound_.advance(client_, now_);
     if (!inbound_.owes_answers()) {
       break;
@@ -154,7 +162,7 @@ void Connection::connected(const client::Connected& connected) {
     check_offer();
     Via outward = Via::outward(port_.cluster_name(), remote_.definition.name, connected.properties);
     inbound_.begin(outward.reversed());
-    outbound_.begin(std::move(outward), version_, client_.offer());
+    outbound_.begin(std::move(outward), version_of(dialect_), client_.offer());
   }
 }
 
@@ -171,15 +179,28 @@ void Connection::check_session(bool is_present) {
 }
 
 void Connection::check_offer() {
+  const connector::Definition& definition = remote_.definition;
   // Even without `out`, the queue may hold messages of an earlier definition.
   if (client_.offer().maximum_qos == mqtt::Qos::kAtMostOnce) {
-    give_up(Fault{"the remote broker offers only QoS 0, so no message would be safe", true});
-  } else if (!mqtt::is_v5(version_) && connector::overlaps(remote_.definition)) {
+    if (definition.topics.empty()) {
+      give_up(Fault{
+          "the remote broker offers only QoS 0, so no message would be safe; `topics` accepts that",
+          true});
+    } else if (std::ranges::count(remote_.routes.out(), mqtt::Qos::kAtLeastOnce,
+                                  &connector::Way::qos) > 0) {
+      port_.warn("the remote broker offers only QoS 0, so messages may be lost on their way out");
+    }
+  }
+  if (dialect_ == Dialect::kMqtt311 && definition.try_private) {
+    port_.warn(
+        "the remote broker knows no bridges, so new messages come in without RETAIN, and topics "
+        "that go both ways come back once");
+  } else if (dialect_ == Dialect::kMqtt311 && remote_.routes.overlap()) {
     give_up(
         Fault{"the remote broker speaks only MQTT 3.1.1, which would send messages back because "
-              "`in` and `out` overlap",
+              "`in` and `out` overlap; see try_private",
               true});
-  } else if (!mqtt::is_v5(version_) && remote_.definition.protocol == "auto") {
+  } else if (dialect_ != Dialect::kMqtt5 && definition.protocol == "auto") {
     port_.warn(
         "the remote broker speaks only MQTT 3.1.1, which has no properties and acknowledges what "
         "it denies; protocol = \"3.1.1\" ends this warning");
@@ -196,13 +217,13 @@ void Connection::message(const mqtt::Publish& message) {
   if (end_ || is_knocking_ || port_.is_trial()) {
     has_left_qos2_ = has_left_qos2_ || message.qos == mqtt::Qos::kExactlyOnce;
   } else {
-    inbound_.take(message, subscriptions_.admits(message));
+    inbound_.take(message, subscriptions_.admission_of(message));
   }
 }
 
 void Connection::published(mqtt::PacketId id, mqtt::ReasonCode reason) {
   if (!end_) {
-    give_up(outbound_.answered(id, reason, now_));
+    end_ = outbound_.answered(id, reason, now_);
   }
 }
 

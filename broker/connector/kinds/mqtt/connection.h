@@ -14,27 +14,10 @@
 
 namespace godwit::bridge {
 
-struct End {
-  enum class Kind : std::uint8_t {
-    kDone,  // The port has ended the attempt.
-    kFault,
-    kOtherVersion,  // The CONNACK refuses the protocol version.
-    kNoConnack,     // The remote broker has closed, or has sent something else.
-    kInquiry,       // Outbound needs another connection.
-  };
-  Kind kind = Kind::kDone;
-  outbound::Fault fault = {};
-
-  [[nodiscard]] bool doubts_version() const {
-    return kind == Kind::kOtherVersion || kind == Kind::kNoConnack;
-  }
-};
-
 // The caller calls either `carry` or `knock`, once.
 class Connection final : private client::ClientEvents {
  public:
-  Connection(const Remote& remote, mqtt::ProtocolVersion version, connector::Port& port,
-             Outbound& outbound);
+  Connection(const Remote& remote, Dialect dialect, connector::Port& port);
 
   [[nodiscard]] End carry();
   // Logs in and leaves. Returns nothing if that has worked.
@@ -42,8 +25,9 @@ class Connection final : private client::ClientEvents {
 
  private:
   void log_in();
-  void subscribe();
   void exchange();
+  // Reports to the port when the remote broker has granted all filters.
+  void subscribe();
   void leave();
   void flush();
   void turn(Instant until);
@@ -62,10 +46,10 @@ class Connection final : private client::ClientEvents {
   void disconnected(const client::Ending& ending) override;
 
   const Remote& remote_;
-  const mqtt::ProtocolVersion version_;
+  const Dialect dialect_;
   const Duration timeout_;
   connector::Port& port_;
-  Outbound& outbound_;
+  Outbound outbound_;
   Inbound inbound_;
   Subscriptions subscriptions_;
   crypto::KernelRandom random_;
@@ -73,6 +57,8 @@ class Connection final : private client::ClientEvents {
   net::ClientConnection socket_;
   Instant now_;  // The last wait ended then.
   std::optional<End> end_;
+  Instant subscribe_by_ = kNever;
+  bool is_ready_ = false;
   bool is_knocking_ = false;
   bool has_connack_ = false;
   bool has_left_qos2_ = false;  // The output has a PUBREC for a message that was not taken.

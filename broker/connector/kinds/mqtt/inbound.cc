@@ -2,16 +2,18 @@
 
 namespace godwit::bridge {
 
-void Inbound::take(const mqtt::Publish& message, bool is_admitted) {
+void Inbound::take(const mqtt::Publish& message, Admission admission) {
+  const bool is_admitted = admission != Admission::kUnwanted;
   connector::Incoming incoming;
   const auto properties = via_.cross(message.properties);
   if (is_admitted && properties) {
     incoming = {message.topic.text(), message.payload, *properties, message.message_expiry_interval,
                 message.retain};
-  } else if (is_admitted && !std::exchange(has_seen_ring_, true)) {
+  } else if (is_admitted && !(message.retain && definition_.copy_retained) &&
+             !std::exchange(has_seen_ring_, true)) {
     port_.warn("bridges form a ring, so messages that have come round it are not taken in");
   }
-  const Owed answer{message.packet_id, message.qos};
+  const Owed answer{message.packet_id, message.qos, 0, admission == Admission::kChanged};
   unsafe_qos2_ += message.qos == mqtt::Qos::kExactlyOnce ? 1U : 0U;
   if (parked_.empty() && has_room()) {
     return pass(incoming, answer);
@@ -22,7 +24,13 @@ void Inbound::take(const mqtt::Publish& message, bool is_admitted) {
   parked_bytes_ += parked_.back().bytes();
 }
 
-void Inbound::pass(const connector::Incoming& message, Owed answer) {
+void Inbound::pass(connector::Incoming message, Owed answer) {
+  if (!definition_.topics.empty()) {
+    message.qos = mqtt::lower(message.qos, answer.qos);
+  }
+  if (answer.is_changed) {
+    message.objection = "the remote broker has turned dots into slashes, so no filter matches";
+  }
   answer.number = message.topic.empty() ? 0 : port_.publish(message);
   if (answer.qos != mqtt::Qos::kAtMostOnce) {
     owed_.push_back(answer);

@@ -17,13 +17,19 @@
 
 namespace godwit::bridge {
 
+enum class Admission : std::uint8_t {
+  kWanted,
+  kChanged,   // The remote broker has changed the topic, so the message is a dead letter.
+  kUnwanted,  // It is only acknowledged.
+};
+
 class Inbound {
  public:
-  explicit Inbound(connector::Port& port) : port_(port) {}
+  Inbound(const connector::Definition& definition, connector::Port& port)
+      : definition_(definition), port_(port) {}
 
   void begin(Via via) { via_ = std::move(via); }
-  // A message that is not admitted is only acknowledged.
-  void take(const mqtt::Publish& message, bool is_admitted);
+  void take(const mqtt::Publish& message, Admission admission);
   void advance(client::Client& client, Instant now);
 
   // While this is true, the connection must not be read.
@@ -43,6 +49,7 @@ class Inbound {
     mqtt::PacketId id;
     mqtt::Qos qos = mqtt::Qos::kAtMostOnce;
     std::uint64_t number = 0;  // The port gives it; a discarded message has 0.
+    bool is_changed = false;
   };
   struct Parked {
     Owed answer;
@@ -60,8 +67,9 @@ class Inbound {
   [[nodiscard]] bool has_room() const {
     return port_.has_room() && owed_.size() < client::kInFlightCeiling;
   }
-  void pass(const connector::Incoming& message, Owed answer);
+  void pass(connector::Incoming message, Owed answer);
 
+  const connector::Definition& definition_;
   connector::Port& port_;
   Via via_;
   std::deque<Parked> parked_;

@@ -1,4 +1,4 @@
-// Decides what the remote broker's reason codes mean for a message and for the connector. The code
+// Decides what the remote broker's reason codes mean for a message and for the connection. The code
 // is pure.
 #pragma once
 
@@ -9,6 +9,23 @@
 #include "broker/connector/port.h"
 
 namespace godwit::bridge {
+
+// This is how a connection has ended.
+struct End {
+  enum class Kind : std::uint8_t {
+    kDone,  // The port has ended the attempt.
+    kFault,
+    kOtherVersion,  // The CONNACK refuses the protocol version.
+    kNoConnack,     // The remote broker has closed, or has sent something else.
+    kInquiry,       // The search for a bad message needs another connection.
+  };
+  Kind kind = Kind::kDone;
+  outbound::Fault fault = {};
+
+  [[nodiscard]] bool doubts_version() const {
+    return kind == Kind::kOtherVersion || kind == Kind::kNoConnack;
+  }
+};
 
 enum class Cause : std::uint8_t {
   kMessage,   // The remote broker will never take the message.

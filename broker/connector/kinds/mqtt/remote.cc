@@ -24,7 +24,7 @@ client::ClientSettings settings_without_login(const Definition& definition,
                            : definition.client_id;
   if (port.is_trial()) {
     settings.client_id += ".test";  // No connector has a dot in its name.
-  } else if (!definition.in.empty()) {
+  } else if (!connector::Routes(definition).in().empty() && !definition.clean_session) {
     settings.clean_start = false;
     settings.session_expiry_seconds = definition.session_expiry_seconds;
   }
@@ -53,11 +53,13 @@ Result<Remote, Fault> Remote::from(const Definition& definition,
     return fail(Fault{"the url " + url.error().text, true});
   }
   Remote remote{.definition = definition,
+                .routes = connector::Routes(definition),
                 .address = {url->endpoint.host, url->endpoint.port},
                 .layers = {},
                 .settings = settings_without_login(definition, port)};
   if (url->scheme == "mqtts" || url->scheme == "wss") {
-    auto tls = reader::context_of(credentials.tls, url->endpoint.host, definition.alpn);
+    auto tls = reader::context_of(credentials.tls, url->endpoint.host, definition.alpn,
+                                  definition.check_host_name);
     if (!tls) {
       return fail(tls.error());
     }
@@ -79,10 +81,11 @@ Result<Remote, Fault> Remote::from(const Definition& definition,
   return remote;
 }
 
-client::ClientSettings Remote::settings_for(mqtt::ProtocolVersion version) const {
+client::ClientSettings Remote::settings_for(Dialect dialect) const {
   client::ClientSettings fitting = settings;
-  fitting.version = version;
-  if (!mqtt::is_v5(version)) {
+  fitting.version = version_of(dialect);
+  fitting.is_bridge = dialect == Dialect::kBridge;
+  if (dialect != Dialect::kMqtt5) {
     fitting.clean_start = std::exchange(fitting.session_expiry_seconds, 0) == 0;
     fitting.user_properties.clear();
     if (fitting.password && !fitting.user_name) {

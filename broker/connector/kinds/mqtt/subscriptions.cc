@@ -48,34 +48,36 @@ std::string filter_of(std::uint32_t shape, mqtt::TopicName topic) {
   return filter;
 }
 
-Subscriptions::Subscriptions(const connector::Definition& definition, connector::Port& port,
-                             bool is_v5)
-    : port_(port), is_v5_(is_v5) {
-  for (const std::string& filter : definition.in) {
-    filters_.push_back(definition.remote_prefix + filter);
-  }
-  if (port.is_trial()) {  // A member of a group would take messages from the others.
-    std::erase_if(filters_, [](const std::string& filter) {
-      return filter.starts_with("$share/") || filter.starts_with("$queue/");
-    });
+Subscriptions::Subscriptions(const Remote& remote, connector::Port& port, bool is_v5)
+    : port_(port), is_v5_(is_v5), copies_retained_(remote.definition.copy_retained) {
+  for (const connector::Way& way : remote.routes.in()) {
+    // In a trial, a member of a group would take messages from the others.
+    const bool is_shared = way.filter.starts_with("$share/") || way.filter.starts_with("$queue/");
+    if (const auto same = std::ranges::find(ways_, way.filter, &connector::Way::filter);
+        same != ways_.end()) {
+      same->qos = std::max(same->qos, way.qos);
+    } else if (!is_shared || !port.is_trial()) {
+      ways_.push_back(way);
+    }
   }
 }
 
 // Each filter has a packet of its own, for its identifier. Some brokers take only eight in one.
 std::optional<outbound::Fault> Subscriptions::send(client::Client& client, Instant now) {
-  for (; sent_ < filters_.size() && asked_.size() < kAskedMax; ++sent_) {
-    mqtt::FilterRequest request{TopicFilter::from_checked(filters_[sent_]),
-                                {.qos = mqtt::Qos::kAtLeastOnce}};
+  for (; sent_ < ways_.size() && asked_.size() < kAskedMax; ++sent_) {
+    mqtt::FilterRequest request{TopicFilter::from_checked(ways_[sent_].filter),
+                                {.qos = ways_[sent_].qos}};
     std::uint32_t shape = 0;
     if (is_v5_) {
       request.options.no_local = !request.filter.is_shared();  // MQTT-3.8.3-4
       request.options.retain_as_published = true;
-      request.options.retain_handling = mqtt::RetainHandling::kDoNotSend;
+      request.options.retain_handling =
+          copies_retained_ ? mqtt::RetainHandling::kSend : mqtt::RetainHandling::kDoNotSend;
       shape = client.offer().subscription_identifier_available ? shape_of(request.filter) : 0;
     }
     const auto id = client.subscribe({&request, 1}, shape, now);
     if (!id) {
-      return outbound::Fault{fmt::format("cannot subscribe to {}: {}", filters_[sent_],
+      return outbound::Fault{fmt::format("cannot subscribe to {}: {}", ways_[sent_].filter,
                                          client::request_error_text(id.error())),
                              true};
     }
@@ -92,11 +94,12 @@ std::optional<outbound::Fault> Subscriptions::send(client::Client& client, Insta
 }
 
 std::optional<outbound::Fault> Subscriptions::answered(mqtt::PacketId id, mqtt::ReasonCode code) {
-  const std::string& filter = filters_[asked_.at(id.value())];
+  const connector::Way& way = ways_[asked_.at(id.value())];
+  const std::string& filter = way.filter;
   if (mqtt::is_error(code)) {
     return fault_of("refuses the filter " + filter, code);
   }
-  if (code == mqtt::ReasonCode::kSuccess) {
+  if (code == mqtt::ReasonCode::kSuccess && way.qos != mqtt::Qos::kAtMostOnce) {
     port_.warn(
         fmt::format("the remote broker grants only QoS 0 for {}, so messages may be lost", filter));
   }
@@ -104,19 +107,27 @@ std::optional<outbound::Fault> Subscriptions::answered(mqtt::PacketId id, mqtt::
   return std::nullopt;
 }
 
-bool Subscriptions::admits(const mqtt::Publish& message) {
-  note_old_filters(message);
-  const bool is_wanted = std::ranges::any_of(filters_, [&](std::string_view filter) {
-    constexpr std::string_view kQueue = "$queue/";  // Some brokers share such a filter.
-    return matches(TopicFilter::from_checked(filter), message.topic) ||
-           (filter.starts_with(kQueue) && !TopicFilter::check(filter.substr(kQueue.size()), {}) &&
-            matches(TopicFilter::from_checked(filter.substr(kQueue.size())), message.topic));
-  });
-  if (!is_wanted && !std::exchange(has_warned_, true)) {
-    port_.warn(fmt::format("messages that match no filter of `in` are discarded, such as one to {}",
-                           message.topic.text()));
+Admission Subscriptions::admission_of(const mqtt::Publish& message) {
+  const std::string_view topic = message.topic.text();
+  if (std::ranges::any_of(ways_,
+                          [&](const auto& way) { return connector::brings(way.filter, topic); })) {
+    note_old_filters(message);
+    return Admission::kWanted;
   }
-  return is_wanted;
+  // RabbitMQ turns the dots of a filter into slashes.
+  if (std::ranges::any_of(ways_, [&](const connector::Way& way) {
+        std::string changed = way.filter;
+        std::ranges::replace(changed, '.', '/');
+        return !TopicFilter::check(changed, {}) && connector::brings(changed, topic);
+      })) {
+    return Admission::kChanged;
+  }
+  note_old_filters(message);
+  if (!std::exchange(has_warned_, true)) {
+    port_.warn(fmt::format("messages that match no filter of `in` are discarded, such as one to {}",
+                           topic));
+  }
+  return Admission::kUnwanted;
 }
 
 void Subscriptions::note_old_filters(const mqtt::Publish& message) {
@@ -124,8 +135,8 @@ void Subscriptions::note_old_filters(const mqtt::Publish& message) {
   for (auto walk = message.properties.walk(); old_.size() < kOldMax && walk.next(one);) {
     if (one.id == mqtt::PropertyId::kSubscriptionIdentifier) {
       std::string filter = filter_of(one.number, message.topic);
-      if (std::ranges::count(filters_, filter) == 0 && std::ranges::count(old_, filter) == 0 &&
-          !TopicFilter::check(filter, {})) {
+      if (std::ranges::count(ways_, filter, &connector::Way::filter) == 0 &&
+          std::ranges::count(old_, filter) == 0 && !TopicFilter::check(filter, {})) {
         old_.push_back(std::move(filter));
       }
     }

@@ -12,7 +12,8 @@
 #include <vector>
 
 #include "broker/client/client.h"
-#include "broker/connector/port.h"
+#include "broker/connector/kinds/mqtt/inbound.h"
+#include "broker/connector/kinds/mqtt/remote.h"
 
 namespace godwit::bridge {
 
@@ -23,14 +24,14 @@ namespace godwit::bridge {
 
 class Subscriptions {
  public:
-  Subscriptions(const connector::Definition& definition, connector::Port& port, bool is_v5);
+  Subscriptions(const Remote& remote, connector::Port& port, bool is_v5);
 
   [[nodiscard]] std::optional<outbound::Fault> send(client::Client& client, Instant now);
   [[nodiscard]] std::optional<outbound::Fault> answered(mqtt::PacketId id, mqtt::ReasonCode code);
-  [[nodiscard]] bool are_granted() const { return sent_ == filters_.size() && asked_.empty(); }
+  [[nodiscard]] bool are_granted() const { return sent_ == ways_.size() && asked_.empty(); }
 
   // Says whether the definition asks for this message, and notes an old filter that brought it.
-  [[nodiscard]] bool admits(const mqtt::Publish& message);
+  [[nodiscard]] Admission admission_of(const mqtt::Publish& message);
 
  private:
   static constexpr std::size_t kAskedMax = 8;
@@ -40,9 +41,10 @@ class Subscriptions {
 
   connector::Port& port_;
   const bool is_v5_;
-  std::vector<std::string> filters_;
+  const bool copies_retained_;
+  std::vector<connector::Way> ways_;  // Each has another filter.
   std::size_t sent_ = 0;
-  std::map<std::uint16_t, std::size_t> asked_;  // It maps a packet id to a place in `filters_`.
+  std::map<std::uint16_t, std::size_t> asked_;  // It maps a packet id to a place in `ways_`.
   std::vector<std::string> old_;
   std::size_t removed_ = 0;
   bool has_warned_ = false;

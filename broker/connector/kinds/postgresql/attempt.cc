@@ -41,6 +41,7 @@ class Writer {
         positions_(definition.name, connection, port),
         statement_(definition, connection),
         timeout_seconds_(definition.timeout_seconds),
+        seeks_bad_messages_(definition.tries_max != 0),
         batch_max_(definition.batch_messages_max == 0 ? kDefaultBatchMessages
                                                       : definition.batch_messages_max) {}
 
@@ -71,6 +72,12 @@ class Writer {
       return fail(position.error());
     }
     position_ = *position;
+    if (position_.sequence < port_.last_delivered()) {
+      port_.warn(fmt::format(
+          "the database has gone back from message {} to {}, as after a failover or a restore; the "
+          "rows between are lost there, and are not sent again",
+          port_.last_delivered(), position_.sequence));
+    }
     return statement_.prepare();
   }
 
@@ -120,8 +127,12 @@ class Writer {
       next.pass(*message);
     }
     const Instant slow = port_.now() + Duration(std::chrono::seconds(timeout_seconds_)) / 4;
-    connection_.query("begin");
-    connection_.apply_settings();
+    if (auto begun = statement_.begin(); !begun) {
+      return begun;
+    }
+    if (batch.front()->is_witness) {
+      return try_witness(batch);
+    }
     positions_.move(position_, next);
     const std::size_t commands_before_rows = connection_.commands();
     statement_.execute(batch);
@@ -148,9 +159,26 @@ class Writer {
     return {};
   }
 
+  // It is rolled back, so that the rows keep their order.
+  Result<void, Fault> try_witness(Batch one) {
+    statement_.execute(one);
+    connection_.query("set constraints all immediate");
+    connection_.query("rollback");
+    const auto reply = connection_.exchange();
+    if (!reply || reply->error) {
+      return reply ? recover(one, *reply) : fail(reply.error());
+    }
+    port_.tried(*one.front());
+    forget(1);
+    return {};
+  }
+
   Result<void, Fault> recover(Batch batch, const pq::Reply& reply) {
-    if (!reply.error->is_about_message()) {
-      return fail(reply.error->without_data());
+    const pq::ServerError& error = *reply.error;
+    const bool is_clear = error.is_about_message();
+    if (!is_clear &&
+        (!error.may_be_about_message() || (batch.size() > 1 && !seeks_bad_messages_))) {
+      return fail(error.without_data());
     }
     connection_.query("rollback");
     if (auto undone = connection_.demand("roll back"); !undone) {
@@ -158,10 +186,14 @@ class Writer {
     }
     if (batch.size() > 1) {
       limit_ = batch.size() / 2;
-    } else {
-      port_.reject(*batch.front(), reply.error->quoted("write the message").text);
-      forget(1);
+      return {};
     }
+    const auto sequel =
+        port_.refused(*batch.front(), {error.quoted("write the message").text, is_clear});
+    if (sequel == connector::Sequel::kStop) {
+      return fail(error.without_data());
+    }
+    forget(sequel == connector::Sequel::kAgain ? waiting_.size() : 1);
     return {};
   }
 
@@ -181,6 +213,7 @@ class Writer {
   Positions positions_;
   Statement statement_;
   std::uint32_t timeout_seconds_;
+  bool seeks_bad_messages_;
   std::size_t batch_max_;
   // A rejected or slow batch halves this, and another doubles it. It begins small, because the last
   // attempt may have ended at a batch that takes longer than the timeout.

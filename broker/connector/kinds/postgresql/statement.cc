@@ -62,7 +62,6 @@ Result<void, Fault> Statement::read_parameters(const pq::Reply& description) {
     }
     const bool is_bytea =
         byteas.find(fmt::format(" {} ", description.types[i])) != std::string::npos;
-    needs_text_payload_ |= field->part == connector::Field::Part::kPayload && !is_bytea;
     parameters_.push_back({*field, is_bytea});
   }
   return {};
@@ -110,10 +109,29 @@ Result<void, Fault> Statement::prepare_many_rows(const std::vector<pq::TypeId>& 
   return {};
 }
 
-// libpq would cut a text at its first NUL. All fields but the payload are valid texts of MQTT.
+Result<void, Fault> Statement::begin() {
+  connection_.query("begin");
+  connection_.apply_settings();
+  connection_.infer_types(definition_.statement);
+  const auto description = connection_.demand("prepare the statement");
+  if (!description) {
+    return fail(description.error());
+  }
+  if (description->types != by_rows_.at(1).types) {
+    return fail(Fault{"a column has another type now, so the statement is prepared anew"});
+  }
+  return {};
+}
+
+// libpq would cut a text at its first NUL. The other fields are valid texts of MQTT.
 std::optional<std::string_view> Statement::objection_to(const connector::Outgoing& message) const {
-  if (needs_text_payload_ && mqtt::find_invalid_utf8(as_text(message.publish.payload))) {
-    return "the payload has a NUL or is not UTF-8, so only a parameter of type bytea can take it";
+  using Part = connector::Field::Part;
+  std::string scratch;
+  for (const auto& [field, is_bytea] : parameters_) {
+    if (!is_bytea && (field.part == Part::kPayload || field.part == Part::kColumn) &&
+        mqtt::find_invalid_utf8(connector::value_of(field, message, scratch).value_or(""))) {
+      return "the payload has a NUL or is not UTF-8, so only a parameter of type bytea can take it";
+    }
   }
   return std::nullopt;
 }

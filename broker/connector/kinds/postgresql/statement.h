@@ -24,6 +24,9 @@ class Statement {
       : definition_(definition), connection_(connection) {}
 
   [[nodiscard]] Result<void, outbound::Fault> prepare();
+  // Begins a transaction, in which the parameters keep the types that they were prepared with. A
+  // prepared statement would convert values to the former type of a column.
+  [[nodiscard]] Result<void, outbound::Fault> begin();
   // Says why the server cannot get the message unchanged.
   [[nodiscard]] std::optional<std::string_view> objection_to(
       const connector::Outgoing& message) const;
@@ -44,7 +47,6 @@ class Statement {
   const connector::Definition& definition_;
   pq::Connection& connection_;
   std::vector<Parameter> parameters_;
-  bool needs_text_payload_ = false;
   std::map<std::size_t, pq::Statement, std::greater<>> by_rows_;  // Each writes so many rows.
 };
 

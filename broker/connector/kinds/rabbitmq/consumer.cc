@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/encoding/plain_text.h"
+#include "base/os/clocks.h"
 
 namespace godwit::rabbitmq {
 
@@ -25,27 +26,70 @@ void Consumer::begin(FrameWriter& writer) {
     declare.passive = 1;
     writer.method(AMQP_QUEUE_DECLARE_METHOD, declare);
   }
-  if (port_.is_trial()) {
-    return;
-  }
+  stage_ = port_.is_trial() ? stage_ : Stage::kWaiting;
+}
+
+// Only the refusal of its argument shows that a queue is no stream, and that closes the channel. So
+// those that may be streams come first, before any other has handed out messages.
+void Consumer::consume(FrameWriter& writer) {
   stage_ = Stage::kConsuming;
+  since_seconds_ = os::SystemWallClock().milliseconds_since_1970() / 1000;
+  queues_ = definition_.in;
+  std::stable_partition(queues_.begin(), queues_.end(), [&](const std::string& queue) {
+    return places_.argument_for(queue).has_value();
+  });
   // An exclusive consumer would lock the next owner out until RabbitMQ misses the heartbeats.
-  for (const std::string& queue : definition_.in) {
-    amqp_basic_consume_t consume{};
-    consume.queue = bytes_of(queue);
-    consume.consumer_tag = consume.queue;
-    writer.method(AMQP_BASIC_CONSUME_METHOD, consume);
+  for (const std::string& queue : queues_) {
+    amqp_basic_consume_t request{};
+    request.queue = bytes_of(queue);
+    request.consumer_tag = request.queue;
+    amqp_table_entry_t argument{bytes_of(kStreamOffset), {}};
+    if (const auto place = places_.argument_for(queue)) {
+      argument.value = *place;
+      request.arguments = {1, &argument};
+    }
+    writer.method(AMQP_BASIC_CONSUME_METHOD, request);
   }
 }
 
+bool Consumer::survives(std::string_view reply) {
+  if (stage_ != Stage::kConsuming || queues_consumed_ >= queues_.size() ||
+      !reply.starts_with("PRECONDITION_FAILED - invalid arg 'x-stream-offset'") ||
+      !places_.argument_for(queues_[queues_consumed_])) {
+    return false;
+  }
+  places_.is_no_stream(queues_[queues_consumed_]);
+  stage_ = Stage::kNew;
+  queues_found_ = 0;
+  queues_consumed_ = 0;
+  taken_.clear();
+  return true;
+}
+
+Outcome Consumer::check() {
+  const std::size_t all = definition_.in.size();
+  const bool has_begun = queues_consumed_ >= all && port_.bookmarks().are_stored();
+  is_ready_ = is_ready_ || has_begun ||
+              (queues_found_ >= all && (port_.is_trial() || stage_ == Stage::kWaiting));
+  return fault_ && has_left() ? fail(*fault_) : Outcome();
+}
+
 Outcome Consumer::on_method(const amqp_method_t& method) {
-  if (method.id ==
-      (port_.is_trial() ? AMQP_QUEUE_DECLARE_OK_METHOD : AMQP_BASIC_CONSUME_OK_METHOD)) {
+  if (method.id == AMQP_QUEUE_DECLARE_OK_METHOD) {
     ++queues_found_;
+  } else if (method.id == AMQP_BASIC_CONSUME_OK_METHOD && queues_consumed_ < queues_.size()) {
+    if (const std::string& queue = queues_[queues_consumed_];
+        places_.argument_for(queue) && !places_.note_host(queue)) {
+      port_.warn("the stream " + queue +
+                 " goes on at the offset that was read at another host; for a new stream, remove "
+                 "the connector and define it anew");
+    }
+    places_.has_begun(queues_[queues_consumed_++], since_seconds_);
   } else if (method.id == AMQP_BASIC_DELIVER_METHOD && !port_.is_trial()) {
     const auto& deliver = fields_of<amqp_basic_deliver_t>(method);
     has_delivery_ = true;
     tag_ = deliver.delivery_tag;
+    queue_ = text_of(deliver.consumer_tag);
     topic_ = with_separators_swapped(
         text_of(deliver.routing_key.len > 0 ? deliver.routing_key : deliver.consumer_tag));
   } else if (method.id == AMQP_BASIC_CANCEL_METHOD) {
@@ -92,30 +136,37 @@ void Consumer::on_body(ByteView piece) {
 
 void Consumer::take(const ContentHeader& header, ByteView body) {
   has_delivery_ = false;
-  if (header.properties.is_from_this_cluster()) {
-    if (!std::exchange(has_warned_of_own_, true)) {
-      port_.warn(connector::kOwnMessageWarning);
+  if (!header.properties.is_from_this_cluster()) {
+    if (!header.properties.is_complete() && !std::exchange(has_warned_of_headers_, true)) {
+      port_.warn(connector::kUnfitHeaderWarning);
     }
-    if (taken_.empty()) {
-      taken_.push_back({});
-    }
-    taken_.back().tag = tag_;
-    return;
+    last_number_ = port_.publish({.topic = topic_,
+                                  .payload = body,
+                                  .properties = header.properties.view(),
+                                  .expiry_seconds = header.expiry_seconds});
+  } else if (!std::exchange(has_warned_of_own_, true)) {
+    port_.warn(connector::kOwnMessageWarning);
   }
-  if (!header.properties.is_complete() && !std::exchange(has_warned_of_headers_, true)) {
-    port_.warn(connector::kUnfitHeaderWarning);
-  }
-  const std::uint64_t number = port_.publish({.topic = topic_,
-                                              .payload = body,
-                                              .properties = header.properties.view(),
-                                              .expiry_seconds = header.expiry_seconds});
-  taken_.push_back({number, tag_});
+  const bool is_of_stream = header.stream_offset && std::ranges::count(queues_, queue_) > 0;
+  taken_.push_back(
+      {last_number_, tag_, is_of_stream ? queue_ : "", header.stream_offset.value_or(0)});
 }
 
 bool Consumer::write(FrameWriter& writer) {
+  // A quorum queue counts each delivery of a message against its limit. So nothing is fetched while
+  // this broker has not even taken what an earlier attempt has fetched.
+  if (stage_ == Stage::kWaiting && !port_.has_earlier_incoming()) {
+    consume(writer);
+    return true;
+  }
   amqp_basic_ack_t ack{.delivery_tag = 0, .multiple = 1};
   for (; !taken_.empty() && taken_.front().number <= port_.published(); taken_.pop_front()) {
-    ack.delivery_tag = taken_.front().tag;
+    const Taken& safe = taken_.front();
+    ack.delivery_tag = safe.tag;
+    if (!safe.queue.empty() && !places_.has_read(safe.queue, safe.offset)) {
+      port_.warn(fmt::format("the stream '{}' has begun anew, and its first messages may be missed",
+                             printable(safe.queue)));
+    }
   }
   if (ack.delivery_tag == 0) {
     return write_farewell(writer);
@@ -125,7 +176,7 @@ bool Consumer::write(FrameWriter& writer) {
 }
 
 void Consumer::leave() {
-  if (stage_ == Stage::kNew) {
+  if (stage_ == Stage::kNew || stage_ == Stage::kWaiting) {
     stage_ = Stage::kLeft;
   } else if (stage_ == Stage::kConsuming) {
     stage_ = Stage::kMustCancel;

@@ -80,13 +80,14 @@ std::optional<std::string> value_text(BigEndianReader& reader) {
   }
 }
 
-void read_headers(ByteView table, connector::IncomingProperties& properties) {
+void read_headers(ByteView table, ContentHeader& header) {
   for (BigEndianReader reader(table); reader.left() > 0;) {
     const std::string_view name = as_text(reader.run(reader.number(1)));
     if (const auto value = value_text(reader); value && reader.ok()) {
-      properties.add({name, *value});
+      header.properties.add({name, *value});
+      header.stream_offset = name == kStreamOffset ? whole_number(*value) : header.stream_offset;
     } else {
-      properties.leave_one_out();
+      header.properties.leave_one_out();
     }
   }
 }
@@ -171,7 +172,7 @@ std::optional<ContentHeader> read_content_header(ByteView payload, std::string_v
   };
   cross(AMQP_BASIC_CONTENT_TYPE_FLAG, PropertyId::kContentType);
   text(AMQP_BASIC_CONTENT_ENCODING_FLAG);
-  read_headers(reader.run(number(AMQP_BASIC_HEADERS_FLAG, 4)), header.properties);
+  read_headers(reader.run(number(AMQP_BASIC_HEADERS_FLAG, 4)), header);
   number(AMQP_BASIC_DELIVERY_MODE_FLAG, 1);
   number(AMQP_BASIC_PRIORITY_FLAG, 1);
   cross(AMQP_BASIC_CORRELATION_ID_FLAG, PropertyId::kCorrelationData);

@@ -12,6 +12,9 @@
 
 namespace godwit::rabbitmq {
 
+// This is the name of a header and of a consumer's argument.
+inline constexpr std::string_view kStreamOffset = "x-stream-offset";
+
 // Turns a topic into a routing key, or back. A dot becomes a slash, so that it makes no new level.
 [[nodiscard]] std::string with_separators_swapped(std::string_view text);
 
@@ -24,6 +27,7 @@ struct ContentHeader {
   connector::IncomingProperties properties;
   std::string message_id = {};
   std::optional<std::uint32_t> expiry_seconds = {};
+  std::optional<std::uint64_t> stream_offset = {};
 };
 
 // Returns nothing for a malformed frame. It never enters a nested table, as the library would:

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
 
 #include "base/encoding/plain_text.h"
 
@@ -35,6 +36,7 @@ Outcome Publisher::on_method(const amqp_method_t& method) {
       const auto& nack = fields_of<amqp_basic_nack_t>(method);
       settle(nack.delivery_tag, nack.multiple != 0, false);
       fault_ = Fault{"RabbitMQ refused a message, because a queue is full or has failed"};
+      returned_ = nullptr;
       break;
     }
 
@@ -68,8 +70,9 @@ Outcome Publisher::on_header(ContentHeader header) {
   if (message.sequence == 0) {
     port_.reject(message, why);  // QoS 0 is not queued, so a pause would not save it.
     port_.warn(why);
-  } else {
+  } else if (!fault_) {
     fault_ = Fault{why, true};
+    returned_ = &message;
   }
   return {};
 }
@@ -100,7 +103,17 @@ bool Publisher::survives(std::string_view reply) {
   return true;
 }
 
+void Publisher::settle_returned() {
+  if (returned_ != nullptr && unconfirmed_.empty() &&
+      port_.refused(*std::exchange(returned_, nullptr), {fault_->text}) !=
+          connector::Sequel::kStop) {
+    fault_.reset();
+    again_.clear();
+  }
+}
+
 bool Publisher::write(FrameWriter& writer) {
+  settle_returned();
   if (!is_ready_ || is_blocked_ || is_leaving_ || fault_) {
     return false;
   }

@@ -29,6 +29,7 @@ class Publisher final : public Direction {
 
  private:
   void settle(std::uint64_t tag, bool with_earlier, bool is_taken);
+  void settle_returned();
 
   const connector::Definition& definition_;
   connector::Port& port_;
@@ -36,6 +37,7 @@ class Publisher final : public Direction {
   std::deque<const connector::Outgoing*> again_;  // These were unconfirmed when a channel closed.
   // It ends the attempt once the other confirms have come, so that their messages are not repeated.
   std::optional<Fault> fault_;
+  const connector::Outgoing* returned_ = nullptr;  // It is the cause of that fault.
   std::uint64_t last_tag_ = 0;
   std::size_t payload_bytes_max_ = SIZE_MAX;
   Instant owed_since_;

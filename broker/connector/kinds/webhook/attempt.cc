@@ -31,13 +31,19 @@ std::string login_header(const std::string& user, const outbound::Credentials& c
 class Hook {
  public:
   Hook(const connector::Definition& definition, const outbound::Url& url,
-       const outbound::Credentials& credentials, connector::Port& port)
+       const outbound::Credentials& credentials, Signer signer, connector::Port& port)
       : definition_(definition),
         url_(url),
         port_(port),
         poster_(url, credentials.tls, definition.timeout_seconds, port),
-        key_(credentials.signing_keys.front()),
-        login_(login_header(definition.user.empty() ? url.user : definition.user, credentials)) {}
+        signer_(std::move(signer)),
+        headers_(definition.headers) {
+    headers_.insert(headers_.end(), credentials.headers.begin(), credentials.headers.end());
+    const std::string& user = definition.user.empty() ? url.user : definition.user;
+    if (std::string login = login_header(user, credentials); !login.empty()) {
+      headers_.push_back(std::move(login));
+    }
+  }
 
   [[nodiscard]] bool is_stopped() const { return poster_.is_stopped(); }
 
@@ -74,15 +80,13 @@ class Hook {
   }
 
   [[nodiscard]] Request next_request() const {
-    Request request = request_for(std::span(waiting_).first(std::min(limit_, waiting_.size())),
-                                  definition_.batch_messages_max > 1);
-    if (!key_.empty()) {
-      sign(request, key_, os::SystemWallClock().milliseconds_since_1970() / 1000,
-           crypto::OpensslSha256());
+    Request request =
+        request_for(std::span(waiting_).first(std::min(limit_, waiting_.size())), definition_);
+    if (!signer_.key.empty()) {
+      signer_.sign(request, os::SystemWallClock().milliseconds_since_1970() / 1000,
+                   crypto::OpensslSha256());
     }
-    if (!login_.empty()) {
-      request.headers.push_back(login_);
-    }
+    request.headers.insert(request.headers.end(), headers_.begin(), headers_.end());
     return request;
   }
 
@@ -90,39 +94,69 @@ class Hook {
     const Request request = next_request();
     const auto answer = poster_.post(request);
     if (!answer) {
-      return fail(answer.error());
+      return !is_stopped() && poster_.has_sent_request()
+                 ? after_refusal(request.messages, answer.error(), false)
+                 : fail(answer.error());
     }
     const Verdict verdict = verdict_of(answer->status);
-    const std::string text = url_.endpoint.text() + " " + status_text(answer->status);
+    const Fault fault{url_.endpoint.text() + " " + status_text(answer->status),
+                      verdict == Verdict::kBlocked,
+                      std::min(answer->retry_after_seconds, definition_.retry_after_seconds_max)};
     if (verdict == Verdict::kRepeat || verdict == Verdict::kBlocked) {
-      return fail(Fault{text, verdict == Verdict::kBlocked});
+      return may_be_about_message(answer->status) && fault.pause_seconds_least == 0
+                 ? after_refusal(request.messages, fault, false)
+                 : fail(fault);
+    }
+    if (answer->is_too_long && !std::exchange(has_warned_, true)) {
+      port_.warn(fmt::format("{} with more than {} bytes; the rest is not read", fault.text,
+                             kAnswerBytesMax));
+    }
+    if (verdict == Verdict::kRejected) {
+      return after_rejection(request.messages, fault, answer->status);
     }
     report_ready();
-    if (answer->is_too_long && !std::exchange(has_warned_, true)) {
-      port_.warn(
-          fmt::format("{} with more than {} bytes; the rest is not read", text, kAnswerBytesMax));
-    }
-    if (verdict == Verdict::kRejected && request.messages > 1) {
-      limit_ = request.messages / 2;
-      return {};
-    }
     for (const connector::Outgoing* message : std::span(waiting_).first(request.messages)) {
-      if (verdict == Verdict::kRejected) {
-        port_.reject(*message, text);
-      } else {
-        port_.delivered(*message);
-      }
+      port_.delivered(*message);
     }
     waiting_.erase(waiting_.begin(),
                    waiting_.begin() + static_cast<std::ptrdiff_t>(request.messages));
-    if (verdict == Verdict::kDelivered) {
-      limit_ = std::min<std::size_t>(limit_ + limit_ / 4 + 1, UINT16_MAX);
+    limit_ = std::min<std::size_t>(limit_ + limit_ / 4 + 1, UINT16_MAX);
+    bad_requests_ = 0;
+    return {};
+  }
+
+  Result<void, Fault> after_rejection(std::size_t messages, const Fault& fault, long status) {
+    if (definition_.tries_max != 0) {
+      return after_refusal(messages, fault, true);
     }
-    bad_requests_ = answer->status == 400 ? bad_requests_ + 1 : 0;
+    report_ready();
+    if (messages == 1) {
+      bad_requests_ = status == 400 ? bad_requests_ + 1 : 0;
+    }
+    auto outcome = after_refusal(messages, fault, true);
     if (bad_requests_ == kBadRequestsMax) {
       return fail(Fault{fmt::format("{} to {} messages in a row; check url, secret and certificate",
-                                    text, kBadRequestsMax),
+                                    fault.text, kBadRequestsMax),
                         true});
+    }
+    return outcome;
+  }
+
+  Result<void, Fault> after_refusal(std::size_t messages, const Fault& fault, bool is_clear) {
+    if (messages > 1) {
+      limit_ = messages / 2;
+      return is_clear || definition_.tries_max != 0 ? Result<void, Fault>() : fail(fault);
+    }
+    switch (port_.refused(*waiting_.front(), {fault.text, is_clear})) {
+      case connector::Sequel::kStop:
+        return fail(fault);
+      case connector::Sequel::kAgain:
+        waiting_.clear();
+        break;
+      case connector::Sequel::kSettled:
+        report_ready();
+        waiting_.erase(waiting_.begin());
+        break;
     }
     return {};
   }
@@ -137,8 +171,8 @@ class Hook {
   const outbound::Url& url_;
   connector::Port& port_;
   Poster poster_;
-  std::string key_;
-  std::string login_;
+  Signer signer_;
+  std::vector<std::string> headers_;
   std::vector<const connector::Outgoing*> waiting_;
   // A rejected batch halves this. It grows slowly, because the size may have been the cause.
   // It begins small, because the last attempt may have ended at a batch that took too long.
@@ -156,7 +190,11 @@ Result<void, Fault> attempt(const connector::Definition& definition,
   if (!url) {
     return fail(Fault{"url " + url.error().text, true});
   }
-  Hook hook(definition, *url, credentials, port);
+  auto signer = Signer::from(definition.signature, credentials.signing_keys.front());
+  if (!signer) {
+    return fail(Fault{signer.error().text, true});
+  }
+  Hook hook(definition, *url, credentials, *std::move(signer), port);
   auto outcome = hook.run();
   if (hook.is_stopped()) {
     return {};

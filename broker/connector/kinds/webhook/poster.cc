@@ -33,7 +33,7 @@ Result<Answer, outbound::Fault> Poster::post(const Request& request) {
   if (is_stopped_ || (transfer_.status() < 200 && code != CURLE_OK)) {
     return fail(transfer_.fault_of(code));
   }
-  return Answer{transfer_.status(), transfer_.is_too_long()};
+  return Answer{transfer_.status(), transfer_.is_too_long(), transfer_.retry_after_seconds()};
 }
 
 int Poster::run() {

@@ -17,6 +17,7 @@ inline constexpr std::size_t kAnswerBytesMax = std::size_t{64} << 10U;
 struct Answer {
   long status = 0;
   bool is_too_long = false;
+  std::uint32_t retry_after_seconds = 0;
 };
 
 class Poster {
@@ -28,6 +29,8 @@ class Poster {
   // Connects and checks the certificate, but sends no request.
   [[nodiscard]] Result<void, outbound::Fault> probe();
   [[nodiscard]] Result<Answer, outbound::Fault> post(const Request& request);
+  // The last fault came after the request had gone out, so that may have caused it.
+  [[nodiscard]] bool has_sent_request() const { return transfer_.has_sent_request(); }
   // The port has ended the attempt, and the last fault means nothing else.
   [[nodiscard]] bool is_stopped() const { return is_stopped_; }
 

@@ -2,7 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "base/check.h"
+#include "base/encoding/base64.h"
 #include "base/encoding/hex.h"
 #include "broker/client/message_json.h"
 #include "broker/connector/field.h"
@@ -34,36 +37,79 @@ std::string_view advice_for(long status) {
   }
 }
 
+std::string part_of(const connector::Outgoing& message, connector::Body form) {
+  if (form == connector::Body::kEnvelope) {
+    return object_of(message);
+  }
+  std::string payload(as_text(message.publish.payload));
+  return form == connector::Body::kLines && !payload.ends_with('\n') ? payload + '\n' : payload;
+}
+
+std::string_view content_type_of(const connector::Definition& definition) {
+  if (!definition.content_type.empty()) {
+    return definition.content_type;
+  }
+  return definition.body == connector::Body::kLines ? "text/plain; charset=utf-8"
+                                                    : "application/json";
+}
+
 }  // namespace
 
-Request request_for(std::span<const connector::Outgoing* const> messages, bool as_array) {
+Request request_for(std::span<const connector::Outgoing* const> messages,
+                    const connector::Definition& definition) {
   CHECK(!messages.empty());
-  Request request{object_of(*messages.front()), {"Content-Type: application/json"}, 1};
-  std::string id(messages.front()->id);
-  if (as_array) {
-    request.body.insert(0, 1, '[');
+  Request request{part_of(*messages.front(), definition.body),
+                  {fmt::format("Content-Type: {}", content_type_of(definition))},
+                  1,
+                  std::string(messages.front()->id)};
+  if (definition.batch_messages_max > 1) {
+    const bool is_array = definition.body == connector::Body::kEnvelope;
     for (const connector::Outgoing* message : messages.subspan(1)) {
-      const std::string object = object_of(*message);
-      if (request.body.size() + object.size() + 2 > kBatchBytesMax) {
+      const std::string part = part_of(*message, definition.body);
+      if (request.body.size() + part.size() + 3 > kBatchBytesMax) {
         break;
       }
-      request.body.append(",").append(object);
+      request.body.append(is_array ? "," : "").append(part);
       ++request.messages;
     }
-    request.body += ']';
+    if (is_array) {
+      request.body = '[' + request.body + ']';
+    }
     // A repeated batch may have grown, and must then not look like the one that the target knows.
-    id.append("..").append(messages[request.messages - 1]->id);
+    request.id.append("..").append(messages[request.messages - 1]->id);
   }
-  request.headers.push_back(fmt::format("Godwit-Id: {}", id));
+  request.headers.push_back("Godwit-Id: " + request.id);
   return request;
 }
 
-void sign(Request& request, std::string_view key, std::uint64_t seconds_since_1970,
-          const access::Sha256& sha256) {
-  const std::string text = fmt::format("{}.{}", seconds_since_1970, request.body);
-  const access::Digest256 digest = sha256.hmac(as_bytes(key), as_bytes(text));
-  request.headers.push_back(fmt::format("Godwit-Time: {}", seconds_since_1970));
-  request.headers.push_back(fmt::format("Godwit-Signature: sha256={}", to_hex(digest)));
+Result<Signer> Signer::from(connector::Signature form, std::string_view secret) {
+  constexpr std::string_view kPrefix = "whsec_";
+  if (form == connector::Signature::kGodwit) {
+    return Signer{form, std::string(secret)};
+  }
+  const auto key = from_base64(secret.substr(secret.starts_with(kPrefix) ? kPrefix.size() : 0));
+  if (!key || key->empty()) {
+    return fail(Error{"secret_file must hold whsec_ and the key in base64"});
+  }
+  return Signer{form, std::string(as_text(*key))};
+}
+
+void Signer::sign(Request& request, std::uint64_t seconds_since_1970,
+                  const access::Sha256& sha256) const {
+  const auto digest_of = [&](std::string_view before) {
+    const std::string text = fmt::format("{}{}.{}", before, seconds_since_1970, request.body);
+    return sha256.hmac(as_bytes(key), as_bytes(text));
+  };
+  if (form == connector::Signature::kGodwit) {
+    request.headers.push_back(fmt::format("Godwit-Time: {}", seconds_since_1970));
+    request.headers.push_back("Godwit-Signature: sha256=" + to_hex(digest_of("")));
+    return;
+  }
+  std::string id = request.id;
+  std::ranges::replace(id, '.', '_');  // A dot parts what is signed.
+  request.headers.push_back("webhook-id: " + id);
+  request.headers.push_back(fmt::format("webhook-timestamp: {}", seconds_since_1970));
+  request.headers.push_back("webhook-signature: v1," + to_base64(digest_of(id + '.')));
 }
 
 Verdict verdict_of(long status) {

@@ -306,16 +306,16 @@ void TlsContext::set_up_client(const TlsClientSettings& settings, Problems& prob
   context_.reset(make_context(TLS_client_method(), TLS1_2_VERSION));
   SSL_CTX* context = context_.get();
   host_ = settings.host;
-  verify_ = settings.verify;
+  checks_host_ = settings.verify && settings.checks_host;
   if (settings.ca) {
     trust(context, *settings.ca, false, problems);
-  } else if (verify_) {
+  } else if (settings.verify) {
     CHECK(SSL_CTX_set_default_verify_paths(context) == 1);
   }
   if (settings.certificate) {
     use_certificate(context, *settings.certificate, problems);
   }
-  SSL_CTX_set_verify(context, verify_ ? SSL_VERIFY_PEER : SSL_VERIFY_NONE,
+  SSL_CTX_set_verify(context, settings.verify ? SSL_VERIFY_PEER : SSL_VERIFY_NONE,
                      settings.ca ? &verify_with_issuing_cas : nullptr);
   if (!settings.application_protocol.empty()) {
     const std::string form = in_alpn_form(settings.application_protocol);
@@ -348,12 +348,12 @@ ssl_st* TlsContext::new_connection() const {
     return connection;
   }
   if (is_ip_address(host_)) {
-    if (verify_) {
+    if (checks_host_) {
       X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(connection), host_.c_str());
     }
   } else {
     SSL_set_tlsext_host_name(connection, host_.c_str());
-    if (verify_) {
+    if (checks_host_) {
       SSL_set1_host(connection, host_.c_str());
     }
   }

@@ -71,7 +71,7 @@ class TlsContext {
   std::vector<ContextPointer> by_name_;  // One certificate each; searched in order.
   std::string application_protocol_;
   std::string host_;  // In a client, the name or address that the server must prove.
-  bool verify_ = true;
+  bool checks_host_ = true;
   const bool is_client_;
   CertificateIdentity identity_ = CertificateIdentity::kNone;
   std::int64_t not_after_seconds_ = INT64_MAX;

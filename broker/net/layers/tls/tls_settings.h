@@ -74,7 +74,8 @@ struct TlsClientSettings {
   std::optional<TlsCertificate> certificate;
   // The server's certificate must be valid for this name or numeric address.
   std::string host;
-  bool verify = true;  // If false, anybody may pretend to be the server.
+  bool verify = true;       // If false, anybody may pretend to be the server.
+  bool checks_host = true;  // If false, anybody with a certificate of these CAs may.
   std::string application_protocol;
 };
 

@@ -42,7 +42,7 @@ bool Fleet::act(const Line& line) {
           .order(Line{0, "subscribe", {"", line.word(0)}}.with("qos"));
     }
   } else if (line.verb == "connector") {
-    connector_.emplace(line.word(0), history_.plan.seed);
+    connector_.emplace(line.word(0), line.has("qos0"), history_.plan.seed);
     connector_->watcher = [this](mqtt::Sender sender, ByteView packet) {
       if (trace_.readable()) {
         trace_.say(history_.now, "the connector {} {}",
@@ -51,7 +51,8 @@ bool Fleet::act(const Line& line) {
                                {.version = mqtt::ProtocolVersion::k5_0, .sender = sender}));
       }
     };
-    history_.connector = {line.word(0), bit(history_.shard_of(SimConnector::client_id()))};
+    history_.connector = {line.word(0), bit(history_.shard_of(SimConnector::client_id())),
+                          line.has("qos0")};
   } else if (line.verb == "target" && connector_) {
     using enum SimConnector::Target;
     const std::string& how = line.word(0);

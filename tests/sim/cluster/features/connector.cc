@@ -55,7 +55,9 @@ struct SimConnector::Link {
   Instant letters_due = Instant::min();
 };
 
-SimConnector::SimConnector(std::string filter, std::uint64_t seed) : chance_(seed) {
+SimConnector::SimConnector(std::string filter, bool queues_qos0, std::uint64_t seed)
+    : chance_(seed) {
+  definition_.queue_qos0 = queues_qos0;
   definition_.name = kSimConnectorName;
   definition_.out.push_back(std::move(filter));
   definition_.in_flight_max = static_cast<std::uint16_t>(4 + chance_.below(29));
@@ -72,7 +74,7 @@ std::string SimConnector::client_id() {
 bool SimConnector::is_subscribed() const { return connected() && link_->session.is_subscribed(); }
 
 bool SimConnector::idle() const {
-  return is_subscribed() && link_->steps_left == 0 && !link_->session.is_rejecting();
+  return is_subscribed() && link_->steps_left == 0 && !link_->session.out().is_rejecting();
 }
 
 // --- the connections -----------------------------------------------------------------------------
@@ -165,7 +167,7 @@ bool SimConnector::carry() {
     return is_due;
   }
   its.session.target_is_up();
-  while (const connector::Outgoing* message = its.session.next()) {
+  while (const connector::Outgoing* message = its.session.out().next()) {
     check_message(*message);
     its.batch.push_back(message);
   }
@@ -182,9 +184,9 @@ void SimConnector::answer_batch() {
       stored_.emplace(as_text(message->publish.payload));
     }
     if (target_ == Target::kAccepts) {
-      its.session.delivered(*message);
+      its.session.out().delivered(*message);
     } else if (target_ == Target::kRejects) {
-      its.session.reject(*message, "the target does not want it");
+      its.session.out().reject(*message, "the target does not want it");
     }
   }
   its.batch.clear();
@@ -203,7 +205,8 @@ void SimConnector::check_message(const connector::Outgoing& message) {
     complain("has the id " + id + " for " + known.substr(0, 20) + " and " + payload.substr(0, 20));
   }
   if (message.sequence == 0) {
-    return;
+    return definition_.queue_qos0 ? complain("gets " + payload.substr(0, 20) + " past its queue")
+                                  : void();
   }
   const std::string& first = id_of_sequence_.try_emplace(message.sequence, id).first->second;
   if (first != id) {

@@ -24,7 +24,7 @@ class SimConnector {
     kRejects,  // The messages become dead letters.
   };
 
-  SimConnector(std::string filter, std::uint64_t seed);
+  SimConnector(std::string filter, bool queues_qos0, std::uint64_t seed);
   ~SimConnector();
   [[nodiscard]] static std::string client_id();
 

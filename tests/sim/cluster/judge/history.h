@@ -157,6 +157,7 @@ struct Backup {
 struct Connector {
   std::string topic;
   Bits shard = 0;
+  bool queues_qos0 = false;
   Instant subscribed = kNever;
   std::set<std::string> stored = {};
 };

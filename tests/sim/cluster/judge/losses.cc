@@ -221,8 +221,31 @@ class Losses {
     return has_come;
   }
 
+  // A message is committed soon unless there is trouble, and no later fault may lose it.
+  void judge_queued_qos0(const Connector& connector, const Message& message) {
+    const Period way{message.sent(), later(message.completed, 2 * kTransit)};
+    if (message.completed == kNever || message.sent() < connector.subscribed || message.is_will ||
+        message.expires || message.removes || !reads_letters(message) ||
+        history_.feels(Trouble::kFault | Trouble::kNoLeader | Trouble::kFullDisk, way)) {
+      return;
+    }
+    ++outcome_.counts["judged queued messages of QoS 0"];
+    if (connector.stored.contains(message.payload()) || has_letter(message, "rejected")) {
+      return;
+    }
+    if (std::size_t& counted = unused_counts_["qos0_not_queued"]; counted > 0) {
+      --counted;
+    } else {
+      outcome_.find("lost-by-connector",
+                    fmt::format("the target never got #{} of QoS 0", message.number));
+    }
+  }
+
   void judge_connector(const Connector& connector) {
     for (const Message& message : history_.messages) {
+      if (connector.queues_qos0 && message.topic == connector.topic && message.qos == 0) {
+        judge_queued_qos0(connector, message);
+      }
       if (message.topic != connector.topic || message.taken == kNever ||
           message.sent() < connector.subscribed || !reads_letters(message)) {
         continue;

@@ -74,7 +74,9 @@ class Traffic {
       draft_.add(opening_, "subscribe", {"letters", "$dead/#"}).with("qos", 1);
     }
     if (has_connector) {
-      draft_.add(opening_, "connector", {"t/1"});
+      const bool may_queue_qos0 = draft_.plan().level >= level_of(membership::Feature::kQueuedQos0);
+      draft_.add(opening_, "connector", {"t/1"})
+          .with("qos0", may_queue_qos0 && draft_.one_in(2) ? 1 : 0);
       for (int left = 4; left > 0; --left) {
         const std::size_t at = any_time();
         draft_.add(at, "target", {draft_.pick({"accepts", "fails", "rejects", "moves"})});

@@ -18,11 +18,19 @@ const test_button = (name, nodes) => dialog_button('Test', 'steer', {
   submit: (values) => api('POST', connector_path(name, '/test'), values, false),
 });
 
+/** @type {(one: Api.Connector) => HTMLElement} */
+const skip_button = ({name, first_id, first_topic}) => guarded_button('Skip message',
+  ['The message ', code(first_id), ' to ', code(first_topic), ' becomes a dead letter, and ',
+    code(name), ' goes on with the next. A retry gives it back.'],
+  () => api('POST', connector_path(name, '/skip'), {id: first_id}));
+
 /** @param {Api.Connector} connector */
-const connector_sum = ({taken, delivered, waiting, dead, missing}) =>
-  badge(missing ? 'bad' : 'good', [
-    `${count(taken)} taken = ${count(delivered)} delivered + ${count(waiting)} waiting + `,
-    `${count(dead)} dead`, missing > 0 && ` + ${count(missing)} missing`].filter(Boolean).join(''));
+const connector_sum = ({taken, delivered, filtered, waiting, dead, missing, missing_qos0}) =>
+  badge(missing > missing_qos0 ? 'bad' : missing ? 'warn' : 'good', [
+    `${count(taken)} taken = ${count(delivered)} delivered + `,
+    filtered > 0 && `${count(filtered)} filtered + `, `${count(waiting)} waiting + `,
+    `${count(dead)} dead`, missing > 0 && ` + ${count(missing)} missing`,
+    missing_qos0 > 0 && ` (${count(missing_qos0)} of QoS 0)`].filter(Boolean).join(''));
 
 /** @param {Api.Connector} one @param {Api.Member[]} nodes */
 const connector_card = (one, nodes) => keyed(one.name, card(one.name,
@@ -34,6 +42,8 @@ const connector_card = (one, nodes) => keyed(one.name, card(one.name,
       `${counted(one.waiting, 'message')}, ${size(one.waiting_bytes)}`),
     'Oldest': one.owner && one.waiting > 0 && duration(one.oldest_age_seconds),
     'Came in': one.received > 0 && count(one.received),
+    'At the target': one.lag > 0 && counted(one.lag, 'record'),
+    'Held up by': one.first_id && code(one.first_topic),
     'Last error': one.last_error,
     'Error at': one.last_error_milliseconds > 0 && day_and_clock(one.last_error_milliseconds),
   }),
@@ -41,7 +51,9 @@ const connector_card = (one, nodes) => keyed(one.name, card(one.name,
   el('div', {class: 'bar'}, one.source && [
     one.state !== 'paused' && connector_button(one.name, 'pause'),
     ['paused', 'blocked', 'retrying'].includes(one.state) && connector_button(one.name, 'resume'),
+    one.first_id && skip_button(one),
     test_button(one.name, nodes),
+    button('Try a message', () => perform(show_trial(one.name)), {disabled: !may('all')}),
     button('Definition', () => perform(show_definition(one.name))),
   ], one.source !== 'file' && guarded_button('Remove',
     [code(one.name), ` is removed, and its backlog of ${counted(one.waiting, 'message')} is `,

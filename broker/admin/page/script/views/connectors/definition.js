@@ -12,6 +12,7 @@ const kConnectorDrafts = {
     statement: 'insert into readings values ($1, $2, $3)', parameters: ['id', 'time', 'payload']},
   rabbitmq: {url: 'amqps://godwit@rabbitmq.example', password_file: 'rabbitmq.secret',
     exchange: 'amq.topic'},
+  local: {select: "select 'alarms/' || level2 as topic from message where payload ->> 'temp' > 30"},
 };
 
 /** @type {(name: string, after?: string) => string} */
@@ -78,4 +79,32 @@ async function show_definition(name) {
     close();
     edit();
   }, {disabled: !may('all')})]);
+}
+
+/** @type {Record<string, Tone>} */
+const kTrialTones = {sent: 'good', filtered: 'quiet', not_subscribed: 'warn'};
+
+/** @param {Api.Tried} tried */
+const trial_result = ({outcome, error, topic, payload, columns}) => facts({
+  'Outcome': badge(kTrialTones[outcome] ?? 'bad', in_words(outcome)),
+  'Reason': error,
+  'New topic': topic && code(topic),
+  'New payload': outcome === 'sent' && code(payload),
+  ...Object.fromEntries(columns.map(({name, value}) => [`Column ${name}`, code(value ?? 'NULL')])),
+});
+
+/** @param {string} name */
+async function show_trial(name) {
+  const {definition} = await api('GET', connector_path(name));
+  if (document.querySelector('dialog[open]')) return;
+  const result = el('div', {role: 'status'});
+  const content = form(async ({topic, payload = '', select = ''}) => {
+    patch(result);
+    patch(result, trial_result(
+      await api('POST', connector_path(name, '/try'), {topic, payload, select}, false)));
+  }, field('Topic', 'topic', '', {required: true}), text_area('Payload', 'payload', '', {rows: 3}),
+  text_area('Select', 'select', definition.select ?? ''), result);
+  content.append(el('div', {class: 'bar end'}, button('Close', () => close()), submit_button('Try')));
+  const close = show_dialog(`Try a message with ${name}`,
+    [el('p', {}, 'Nothing is sent, and a changed statement is not saved.'), content], () => null);
 }

@@ -2,7 +2,7 @@
 
 const kLetterPayloadBytes = 1024;
 const kLetterReasons = ['queue_full', 'expired', 'cleared', 'session_ended', 'too_large', 'rejected',
-  'invalid_topic', 'invalid_size'];
+  'invalid_topic', 'invalid_size', 'skipped'];
 
 /** @param {Api.DeadLetter} letter */
 const show_letter = ({time, reason, session, error, message}) => show_dialog('Dead letter',

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/admin/agent/questions.h"
+#include "broker/admin/agent/questions/questions.h"
 #include "broker/mqtt/text/connector_names.h"
 
 namespace godwit::admin {

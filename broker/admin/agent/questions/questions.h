@@ -276,24 +276,6 @@ struct RelayQuestion {
 };
 GODWIT_FIELDS(RelayQuestion, request);
 
-// --- connectors ----------------------------------------------------------------------------------
-
-GODWIT_FIELDS(connector::Status, name, kind, source, definition, is_owner, state, is_subscribed,
-              last_error, last_error_milliseconds, taken, delivered, waiting, dead, missing,
-              waiting_bytes, oldest_age_seconds, received);
-
-struct ConnectorsQuestion {
-  using Reply = std::vector<connector::Status>;
-  std::string name;  // Without a name the reply has all connectors, and no definitions.
-};
-GODWIT_FIELDS(ConnectorsQuestion, name);
-
-struct TrialQuestion {
-  using Reply = std::optional<std::string>;  // It says why the trial of the target has failed.
-  std::string name;
-};
-GODWIT_FIELDS(TrialQuestion, name);
-
 // --- the node ------------------------------------------------------------------------------------
 
 struct AlarmFacts {
