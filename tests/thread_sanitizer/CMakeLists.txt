@@ -1,6 +1,6 @@
 # What every program of the preset `tsan` needs beside libraries that are not built for the
 # sanitizer (README.md).
-add_library(thread_sanitizer_objects OBJECT hand_overs.cc settings.cc)
+add_library(thread_sanitizer_objects OBJECT c11_threads.cc hand_overs.cc settings.cc)
 # These functions stand in for the libraries, so their own accesses are not checked either.
 target_compile_options(thread_sanitizer_objects PRIVATE -fno-sanitize=thread -O1)
 target_link_libraries(thread_sanitizer_objects PRIVATE gRPC::grpc++)

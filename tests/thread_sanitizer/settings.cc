@@ -54,6 +54,10 @@ called_from_lib:libcrypto.so
 called_from_lib:librocksdb.so
 called_from_lib:liblz4.so
 
+# librdkafka counts the users of its objects atomically. Only Debian's is named: another build may
+# call the locks of POSIX itself, which the sanitizer has to see.
+called_from_lib:linux-gnu/librdkafka.so
+
 # gRPC and RocksDB copy and free their strings here. Our strings do not come here, because in C++20
 # the compiler puts std::string into the program.
 called_from_lib:libstdc++.so
