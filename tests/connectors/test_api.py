@@ -183,13 +183,18 @@ class ThreeNodes(Life, SteeredCluster):
         self.assertEqual(self.admin.call("DELETE", ONE, name="hook")["discarded"], 1)
 
     def test_every_node_shows_the_owner_or_that_there_is_none(self):
+        def agreed_owner():
+            """The connector follows the leader of its shard, which may move between two questions."""
+            owners = {self.admin_at(node).get(ONE, name="hook")["owner"] for node in self.nodes if node.runs}
+            return len(owners) == 1 and owners.pop()
+
         self.begin()
         self.define()
         self.act("pause")
         self.admin.publish("out/a")
         for _ in range(2):
             self.expect_status(state="paused", waiting=1)
-            [owner] = {self.admin_at(node).get(ONE, name="hook")["owner"] for node in self.nodes if node.runs}
+            owner = self.wait(agreed_owner, "one owner")
             next(node for node in self.nodes if node.address == owner).kill()
             survivor = next(node for node in self.nodes if node.runs)
             self.admin = self.admin_at(survivor)

@@ -16,7 +16,7 @@ PING, PONG = (coap.Message(kind, coap.EMPTY, 7).encode() for kind in (coap.CON, 
 
 class DtlsTest(TlsTest):
     def start(self, config):
-        broker = self.make_broker(config=table("access", rules_file="rules") + config, bind=())
+        broker = self.make_broker(config=table("access", rules_file="rules") + config)
         broker.write("rules", "allow everyone any users/%u/#\n")
         broker.write("keys", psk_lines(porch=KEY, shed=OTHER))
         self.port = broker.start().ports_of("coaps")[0]

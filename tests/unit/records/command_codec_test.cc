@@ -58,7 +58,7 @@ TEST(CommandCodec, refuses_what_a_field_cannot_be) {
   EXPECT_EQ(decode_entry(encode({.commands = {Open{.client_id = "a"}}})).error(),
             RecordError::kMalformed);  // The Receive Maximum is 0.
   EXPECT_EQ(decode_entry(
-                encode({.commands = {Acks{by, {{static_cast<AckKind>(12), mqtt::PacketId(1)}}}}}))
+                encode({.commands = {Acks{by, {{static_cast<AckKind>(13), mqtt::PacketId(1)}}}}}))
                 .error(),
             RecordError::kMalformed);
 }
