@@ -79,7 +79,10 @@ Acceptance::Question question_of(const SessionSlot& slot, const mqtt::Publish& p
     refuse(connection, *packet, refusal);
     return;
   }
-  const bool is_changed = (!needs_.settings.stamps.empty() && stamp(slot, *packet)) || has_alias;
+  const mqtt::Frame* as_received = has_alias ? nullptr : &frame;
+  if (!needs_.settings.stamps.empty()) [[unlikely]] {
+    as_received = stamp(slot, *packet) ? nullptr : as_received;
+  }
   const Verdict verdict =
       packet->qos == Qos::kAtMostOnce
           ? Verdict::kAccept
@@ -97,7 +100,7 @@ Acceptance::Question question_of(const SessionSlot& slot, const mqtt::Publish& p
     return;
   }
   const bool is_timed = needs_.stages.is_publish_due() && observe(connection, *packet, now);
-  route(connection, *packet, is_changed ? nullptr : &frame, has_place, now);
+  route(connection, *packet, as_received, has_place, now);
   if (is_timed) [[unlikely]] {
     needs_.stages.routed(connection, needs_.pending_acks.next_number());
   }
