@@ -80,8 +80,8 @@ Acceptance::Question question_of(const SessionSlot& slot, const mqtt::Publish& p
     return;
   }
   const mqtt::Frame* as_received = has_alias ? nullptr : &frame;
-  if (!needs_.settings.stamps.empty()) [[unlikely]] {
-    as_received = stamp(slot, *packet) ? nullptr : as_received;
+  if (!needs_.settings.stamps.empty() && stamp(slot, *packet)) [[unlikely]] {
+    as_received = nullptr;
   }
   const Verdict verdict =
       packet->qos == Qos::kAtMostOnce
