@@ -107,8 +107,8 @@ void Outflow::tick(Instant now, Instant copy_asked) {
   }
 }
 
-// It runs `select` while the target works. Besides, filtered messages behind a suspect would else
-// fill the window, and keep each witness out of it.
+// Runs `select` ahead, while the target works on earlier messages. Filtered messages behind a
+// refused one can then leave the window, which makes room for a witness.
 void Outflow::sift(Instant now) {
   constexpr Duration kSlice = std::chrono::microseconds(300);  // Sockets are served in between.
   for (Held* held = window_.open_from(sifted_ + 1);
@@ -232,7 +232,8 @@ void Outflow::reject(const Outgoing& message, std::string_view why) {
 void Outflow::make_letter(Held& held, std::string_view reason, std::string_view why) {
   needs_.tally.rejected.increment();
   const mqtt::Message& original = *held.original;
-  // What was not queued is only counted, and a dead letter is in the queue of letters already.
+  // Two kinds of message get no dead letter: one of QoS 0 that has bypassed the queue, and one
+  // that is a dead letter itself.
   if (!held.is_queued() || original.topic().text().starts_with(mqtt::kDeadPrefix)) {
     return settle(held, Fate::kRejected);
   }
@@ -258,12 +259,11 @@ Sequel Outflow::refused(const Outgoing& message, const Refusal& refusal) {
   Held& held = window_.at(message.ticket);
   const std::uint16_t tries_max = needs_.definition.tries_max;
   held.ends_connection = refusal.tries_by_default != 0;
-  // Such a message cannot wait for a witness.
-  const bool is_fleeting = !held.is_queued() || (held.ends_connection && !held.outlasts_outage);
-  const bool is_believed =
-      (tries_max == 0 && refusal.is_clear) ||
-      ((refusal.is_clear || (is_fleeting && (tries_max != 0 || held.is_queued()))) &&
-       believed_ < kBelievedMax);
+  // A message that the end of the attempt would drop cannot wait for a witness.
+  const bool cannot_wait =
+      held.is_queued() ? held.ends_connection && !held.outlasts_outage : tries_max != 0;
+  const bool is_believed = (tries_max == 0 && refusal.is_clear) ||
+                           ((refusal.is_clear || cannot_wait) && believed_ < kBelievedMax);
   if (is_believed && (refusal.tries_by_default == 0 || !held.is_queued())) {
     ++believed_;
     make_letter(held, "rejected", refusal.why);
