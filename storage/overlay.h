@@ -6,6 +6,7 @@
 // the commit thread stays here as a layer until it is written.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <deque>
 #include <vector>
@@ -61,6 +62,11 @@ class Overlay final : public Reader {
   // Removes the oldest layer. Call it when the base holds that layer's changes.
   void drop_oldest();
   [[nodiscard]] std::size_t layers() const { return layers_.size(); }
+  // Returns whether `get` would answer without the base.
+  [[nodiscard]] bool has_changed(Table table, ByteView key) const {
+    return std::ranges::any_of(layers_,
+                               [&](const Layer& one) { return one.find(table, key) != nullptr; });
+  }
   [[nodiscard]] std::size_t size_bytes() const;
 
   [[nodiscard]] Result<std::optional<Bytes>, StorageError> get(Table table,

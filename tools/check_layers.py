@@ -59,7 +59,7 @@ ROOMS = {
     "transfer": Room("broker/outbound/transfer", ("outbound",), ("curl",), pure=False),
     "pq": Room("broker/outbound/pq", ("os", "net", "outbound", "reader"), ("pq",), pure=False),
     "connector": Room("broker/connector", ("mqtt", "client", "outbound")),
-    "selection": Room("broker/connector/selection", ("mqtt", "outbound", "connector"), ("sqlite",), pure=False),
+    "selection": Room("broker/connector/selection", ("os", "mqtt", "outbound", "connector"), ("sqlite",), pure=False),
     "bridge": Room("broker/connector/kinds/mqtt", ("mqtt", "crypto", "client", "net", "outbound", "reader", "connector"), pure=False),
     "webhook": Room("broker/connector/kinds/webhook", ("os", "mqtt", "access", "crypto", "client", "outbound", "reader", "transfer", "connector"),
                     ("curl",), pure=False),
@@ -112,7 +112,7 @@ ROOMS = {
     ),
     "node": Room(
         "broker/node",
-        ("os", "mqtt", "access", "crypto", "front", "gateway", "coap", "door", "net", "admin", "otlp", "storage", "rocksdb",
+        ("os", "mqtt", "access", "crypto", "routing", "front", "gateway", "coap", "door", "net", "admin", "otlp", "storage", "rocksdb",
          "membership", "replica", "shard_server", "peer", "transport", "config", "relay", "child", "connector", "runner",
          "records", "session", "shard", "login", "chain"),
         ("nlohmann",),

@@ -29,4 +29,7 @@ class SystemWallClock final : public WallClock {
   [[nodiscard]] std::chrono::system_clock::time_point now() const override;
 };
 
+// Returns the CPU time that the calling thread has used.
+[[nodiscard]] std::chrono::nanoseconds thread_time();
+
 }  // namespace godwit::os

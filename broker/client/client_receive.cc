@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/encoding/big_endian.h"
 #include "broker/client/incoming.h"
 #include "broker/client/salvage.h"
 #include "broker/mqtt/codec/decoder.h"
@@ -23,9 +24,9 @@ std::optional<mqtt::PublishAck> foreign_refusal(const mqtt::Frame& frame) {
   if (frame.type != PacketType::kPuback || frame.body.size() < 3) {
     return std::nullopt;
   }
-  const auto id = static_cast<std::uint16_t>(std::to_integer<unsigned>(frame.body[0]) << 8U |
-                                             std::to_integer<unsigned>(frame.body[1]));
-  const auto reason = static_cast<ReasonCode>(frame.body[2]);
+  BigEndianReader reader(frame.body);
+  const auto id = static_cast<std::uint16_t>(reader.number(2));
+  const auto reason = static_cast<ReasonCode>(reader.number(1));
   if (id == 0 || !is_error(reason) ||
       mqtt::reason_code_allowed(reason, PacketType::kPuback, mqtt::Sender::kServer)) {
     return std::nullopt;

@@ -15,6 +15,7 @@
 #include "broker/front/common/beat_settings.h"
 #include "broker/front/common/queue_rules.h"
 #include "broker/front/common/rates/rate_plan.h"
+#include "broker/front/common/settings.h"
 #include "broker/login/definition.h"
 #include "broker/net/accept/placement.h"
 #include "broker/net/layers/tls/tls_settings.h"
@@ -250,10 +251,6 @@ struct ThreadReasons {
   std::string peer = "default";
 };
 
-struct Stamp {
-  std::string filter;
-};
-
 struct Config {
   Profile profile = Profile::kDefault;  // Set by a flag or the environment, never by a file.
   os::CgroupLimits cgroup;              // These are found, not set; see config/sources/sizing.h.
@@ -288,7 +285,8 @@ struct Config {
   std::vector<front::RateRule> rates = {};
   front::FlappingRule flapping = {};
   std::vector<connector::Definition> connectors = {};
-  std::vector<Stamp> stamps = {};
+  std::vector<front::StampRule> stamps = {};
+  std::vector<front::GroupRule> groups = {};
   ConnectorSettings connector_settings = {};
 
   [[nodiscard]] bool has_disk() const { return storage.enabled && !cluster.is_edge(); }

@@ -73,6 +73,7 @@ constexpr OptionOfKinds kOptionsOfKinds[] = {
     {"select", &is_set<&Definition::select>, "", true},
     {"select_bytes_max", &is_set<&Definition::select_bytes_max>, "", true},
     {"queue_qos0", &is_set<&Definition::queue_qos0>, "", true},
+    {"parts", &is_set<&Definition::parts>, "webhook, postgresql, kafka, rabbitmq, local", true},
     {"tries_max", &is_set<&Definition::tries_max>, "mqtt, webhook, postgresql, kafka, rabbitmq",
      true},
     {"topics", &is_set<&Definition::topics>, "mqtt", true},
@@ -335,6 +336,9 @@ Flaws flaws_of(const Definition& definition, std::span<const Definition> earlier
   if (definition.certificate_file.empty() != definition.key_file.empty()) {
     flaws.push_back({definition.key_file.empty() ? "key_file" : "certificate_file",
                      "is missing; name both certificate_file and key_file"});
+  }
+  if (definition.parts > 1 && !definition.in.empty()) {
+    flaws.push_back({"parts", "is only for `out`; give `in` a connector of its own"});
   }
   check_topics(definition, flaws);
   check_own_options(definition, flaws);

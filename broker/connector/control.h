@@ -48,6 +48,8 @@ struct Status {
   // These name the first waiting message while an attempt fails or takes long.
   std::string first_id = {};
   std::string first_topic = {};
+  // The queue has so many parts. A node has a Status for each, under the name of the part.
+  std::uint64_t parts = 1;
 };
 
 // `godwit ctl connectors try` shows what the target would get of this message.

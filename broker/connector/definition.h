@@ -8,6 +8,9 @@
 #include <string_view>
 #include <vector>
 
+#include "broker/mqtt/text/connector_names.h"
+#include "broker/mqtt/text/part.h"
+
 namespace godwit::connector {
 
 enum class Kind : std::uint8_t { kMqtt, kWebhook, kPostgresql, kKafka, kRabbitmq, kLocal };
@@ -36,6 +39,7 @@ struct Definition {  // NOLINT(*.performance.Padding): the fields are grouped by
   std::string select = {};
   std::size_t select_bytes_max = std::size_t{64} << 10U;
 
+  std::uint8_t parts = 1;
   std::uint32_t queue_messages_max = 10'000'000;
   std::size_t queue_bytes_max = std::size_t{4} << 30U;
   WhenFull when_full = WhenFull::kRefuse;
@@ -94,6 +98,13 @@ struct Definition {  // NOLINT(*.performance.Padding): the fields are grouped by
   // RabbitMQ
   std::string exchange = "amq.topic";
 
+  // These two are no options. session/parts.h sets them for the thread of one part.
+  mqtt::Part part = {};
+  std::string part_suffix = {};
+
+  [[nodiscard]] std::string session_id() const {
+    return std::string(mqtt::kConnectorPrefix) + name + part_suffix;
+  }
   friend bool operator==(const Definition&, const Definition&) = default;
 };
 

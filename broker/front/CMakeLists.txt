@@ -16,7 +16,7 @@ add_room(front
           delivery/publish_layouts.cc delivery/share_ledger.cc delivery/stages.cc delivery/wire.cc
           fanout/fanout.cc fanout/forwarding.cc fanout/long_fanouts.cc fanout/qos0_queues.cc fanout/sender_stamp.cc
           fanout/receivers.cc
-          fanout/shared/group_nodes.cc fanout/shared/group_storage.cc fanout/shared/shared_groups.cc
+          fanout/shared/group_nodes.cc fanout/shared/group_parts.cc fanout/shared/group_storage.cc fanout/shared/shared_groups.cc
           fanout/shared/shared_subscriptions.cc fanout/shared/stored_groups.cc
           fanout/subscriptions.cc fanout/wills.cc
           packets/ack_flow.cc packets/durable_exchange.cc packets/event_publisher.cc
@@ -25,7 +25,7 @@ add_room(front
           packets/route_wait.cc packets/subscribe_flow.cc packets/subscribe_order.cc
           packets/subscribe_replies.cc
           retained/retained.cc retained/retained_home.cc retained/retained_quota.cc
-          retained/retained_reads.cc retained/retained_to_shard.cc retained/way_waits.cc
+          retained/retained_reads.cc retained/retained_to_shard.cc retained/stub_reads.cc retained/way_waits.cc
           retained/owed_reads.cc
           shards/message_bytes.cc shards/pending_acks.cc shards/pending_retained.cc
           shards/beat.cc shards/shard_link.cc shards/shard_publisher.cc
@@ -52,7 +52,7 @@ add_room(front
           delivery/stages.h delivery/wire.h
           fanout/acceptance.h fanout/fanout.h fanout/forwarding.h fanout/long_fanouts.h fanout/publish_source.h
           fanout/qos0_queues.h fanout/sender_stamp.h
-          fanout/receivers.h fanout/shared/group_nodes.h fanout/shared/group_storage.h
+          fanout/receivers.h fanout/shared/group_nodes.h fanout/shared/group_parts.h fanout/shared/group_storage.h
           fanout/shared/shared_groups.h fanout/shared/shared_subscriptions.h fanout/subscriptions.h
           fanout/way_change.h fanout/wills.h
           packets/ack_flow.h packets/durable_exchange.h packets/event_publisher.h
@@ -61,7 +61,7 @@ add_room(front
           packets/route_wait.h packets/subscribe_flow.h packets/subscribe_order.h
           packets/subscribe_replies.h packets/group_leaves.h
           retained/retained.h retained/retained_home.h retained/retained_quota.h
-          retained/way_waits.h
+          retained/stub_reads.h retained/way_waits.h
           shards/held_leases.h shards/message_bytes.h shards/pending_acks.h
           common/beat_settings.h shards/beat.h
           shards/pending_retained.h shards/shard_link.h shards/shard_port.h shards/shard_publisher.h

@@ -235,7 +235,7 @@ void Front::know_retained(std::string_view bytes, std::chrono::milliseconds age,
   const bool is_over = record.lifetime && *record.lifetime <= age;
   if (!is_over && parts_->retained_home.is_home(record.tenant, record.topic) &&
       !planted(Mutant::kRetainedUnknownAtStart)) {
-    parts_->retained_home.load(record.tenant, to_publish(record, age), now);
+    parts_->retained_home.load(record, age, now);
     publish_memory_use(*parts_);
   }
 }
@@ -273,6 +273,7 @@ void Front::tick(Turn& turn) {
   parts_->group_storage.tick(turn.now);
   parts_->begin_next_turn(turn.now);
   parts_->advance_fanouts(turn.now);
+  parts_->retained_home.tick(turn.now);
   parts_->retained.advance(turn.now);
   parts_->event_publisher.advance(turn.now);
   parts_->take_own_mail(turn.now);
@@ -304,7 +305,8 @@ Instant Front::next_deadline() const {
                   parts_->admission.next_deadline(), parts_->large_publishes.next_deadline(),
                   parts_->event_publisher.next_deadline(), parts_->lease_guard.next_deadline(),
                   parts_->throttle.next_deadline(), parts_->way_waits.next_deadline(),
-                  parts_->stop_rounds.next_deadline(), parts_->beat.next_deadline());
+                  parts_->stop_rounds.next_deadline(), parts_->beat.next_deadline(),
+                  parts_->retained_home.next_deadline());
 }
 
 void Front::set_policy(const access::Policy& policy, Turn& turn) {

@@ -338,8 +338,8 @@ struct TakeAnswer {
     const auto filter = mqtt::TopicFilter::from_checked(told.filter);
     if (filter.is_shared() && parts.link.is_clustered()) {
       change_route(parts, told,
-                   routing::Destination::of_group(
-                       SharedSubscriptions::group_of(told.tenant, filter, parts.settings)));
+                   routing::Destination::of_group(SharedSubscriptions::group_of(
+                       routing::without_part(told.tenant), filter, parts.settings)));
     } else if (filter.is_shared()) {
       parts.groups.durable_member(told, false);
     } else {
@@ -363,12 +363,13 @@ struct TakeAnswer {
     if (record.payload.empty() && planted(Mutant::kRetainedStaysElsewhere)) {
       return;
     }
-    mqtt::Publish publish = to_publish(record, told.age);
-    if (record.lifetime && *record.lifetime <= told.age) {
-      publish.payload = {};  // An expired message still replaces the previous one (E-076).
+    if (parts.link.is_clustered()) {
+      parts.shards.stamps().stored(record);
     }
-    parts.shards.stamps().stored(record);
-    parts.retained_home.set(record.tenant, publish, now);
+    parts.retained_home.hear(record, told.age, now);
+  }
+  void operator()(const records::RetainedFound& found) const {
+    parts.retained_home.take(found, now);
   }
   // Confirms the routes only after all retained messages routed without them are committed.
   void operator()(const records::RoutesTold& told) const {
@@ -398,6 +399,7 @@ struct TakeAnswer {
     }
     shards.sends_pieces = told.sends_pieces;
     shards.has_versions = told.has_versions;
+    shards.reads_values = told.has_versions;  // Both come with feature level 4.
     shards.writer = told.process + parts.settings.self.value();
   }
   void operator()(const records::ReadBegins& begins) const {

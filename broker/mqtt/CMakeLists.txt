@@ -11,7 +11,7 @@ add_room(mqtt
           codec/properties.h codec/read_fields.h codec/subscription_byte.h codec/writer.h
           codec/encode/tailored_publish.h
           text/connector_names.h text/connector_terms.h text/gateway_names.h text/user_name.h
-          text/queue_prefix.h text/topic.h text/topic_fault.h text/utf8.h
+          text/part.h text/queue_prefix.h text/topic.h text/topic_fault.h text/utf8.h
           types/error.h types/limits.h types/property.h types/reason_code.h types/share_strategy.h
           types/types.h
   MAY_USE base)

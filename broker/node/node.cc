@@ -60,7 +60,8 @@ void make_room_for_retained(config::Loaded& loaded, NodeShards& shards, const Lo
     return;
   }
   std::size_t& budget = loaded.config.limits.memory_budget_bytes;
-  if (const auto needed = config::budget_beside_retained(budget, shards.retained_bytes());
+  if (const auto needed = config::budget_beside_retained(
+          budget, shards.retained_bytes(loaded.config.limits.retained.cache_bytes));
       needed > budget) {
     budget = needed;
     log.warn("memory_budget_raised",

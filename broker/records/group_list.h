@@ -16,6 +16,7 @@
 #include "base/bytes.h"
 #include "base/encoding/big_endian.h"
 #include "base/ids.h"
+#include "broker/mqtt/text/part.h"
 
 namespace godwit::records {
 
@@ -27,6 +28,17 @@ using GroupId = StrongId<GroupTag, std::uint64_t>;
 // A sender that does not know all groups uses this id instead of naming them; each shard then finds
 // its own matching groups. A real group has this id with a chance of only one in 2^64.
 inline constexpr GroupId kMatchingGroups{};
+
+// Each part of a group is a group of its own, in the next shard. The first has the id of the whole.
+[[nodiscard]] constexpr GroupId part_of(GroupId group, std::uint8_t index) {
+  return GroupId(group.value() + index);
+}
+
+// A member may say what the full queue of its group does. It needs feature level 4.
+enum class WhenFull : std::uint8_t { kUnsaid, kDropOldest, kRefuse };
+[[nodiscard]] constexpr WhenFull to_when_full(std::uint64_t number) {
+  return number <= 2 ? static_cast<WhenFull>(number) : WhenFull::kUnsaid;
+}
 
 // A view of ids in ascending order, eight big-endian bytes each.
 class GroupList {
@@ -45,8 +57,8 @@ class GroupList {
       visit(GroupId(reader.number(8)));
     }
   }
-  // The caller passes a group that matches the topic. The search is binary, because a client can
-  // have ten thousand groups on one topic.
+  // Says whether the list has the group, or a part of it. The group matches the topic. The search
+  // is binary, because a client can have ten thousand groups on one topic.
   [[nodiscard]] bool contains(GroupId group) const {
     std::size_t first = 0;
     std::size_t end = size();
@@ -58,7 +70,7 @@ class GroupList {
         end = middle;
       }
     }
-    const bool is_named = first < size() && at(first) == group;
+    const bool is_named = first < size() && at(first).value() - group.value() < mqtt::kPartsMax;
     return is_named || (!empty() && at(0) == kMatchingGroups);  // kMatchingGroups sorts first.
   }
   friend bool operator==(const GroupList& a, const GroupList& b) {

@@ -11,6 +11,10 @@ Bytes encode(const MemberReport& news) {
   put_big_endian(bytes, news.finished, 4);
   put_big_endian(bytes, news.queue_messages_max, 4);
   put_big_endian(bytes, news.queue_bytes_max, 8);
+  if (!news.part.is_whole() || news.when_full != WhenFull::kUnsaid) {
+    put_big_endian(bytes, news.part.number(), 2);
+    put_big_endian(bytes, static_cast<std::uint64_t>(news.when_full), 1);
+  }
   return bytes;
 }
 
@@ -24,6 +28,10 @@ std::optional<MemberReport> decode_member_report(ByteView payload) {
   news.finished = static_cast<std::uint32_t>(reader.number(4));
   news.queue_messages_max = static_cast<std::uint32_t>(reader.number(4));
   news.queue_bytes_max = reader.number(8);
+  if (reader.left() > 0) {
+    news.part = mqtt::Part::from_number(reader.number(2));
+    news.when_full = to_when_full(reader.number(1));
+  }
   const bool makes_sense =
       kind >= 1 && kind <= 5 && strategy <= static_cast<std::uint64_t>(mqtt::kShareStrategyLast);
   if (!reader.ok() || reader.left() > 0 || !makes_sense) {

@@ -6,6 +6,8 @@
 //
 //   kind u8, shard u16, window u16, strategy u8, finished u32, queue messages u32, queue bytes u64
 //
+// From feature level 4 on, part u16 and when full u8 follow, unless both are 0.
+//
 // Numbers are big-endian. Pure; thread: any.
 #pragma once
 
@@ -37,6 +39,8 @@ struct MemberReport {
   std::uint64_t queue_bytes_max = 0;
   // This field is the number of messages of kFinished and kHolds.
   std::uint32_t finished = 0;
+  mqtt::Part part = {};  // The report is for this one of the member's parts.
+  WhenFull when_full = WhenFull::kUnsaid;
   friend bool operator==(const MemberReport&, const MemberReport&) = default;
 };
 

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/encoding/crc32c.h"
 
 namespace godwit::records {
 namespace {
@@ -28,11 +29,13 @@ constexpr std::uint64_t kHasVersion = 0x01;
 constexpr std::uint64_t kHasStamp = 0x02;
 constexpr std::uint64_t kSupersedes = 0x04;
 constexpr std::uint64_t kWasQos0 = 0x08;
-constexpr std::uint64_t kKnownFlags = 0x0F;
+constexpr std::uint64_t kIsStub = 0x10;
+constexpr std::uint64_t kKnownFlags = 0x1F;
 
 std::uint64_t third_flags_of(const MessageRecord& message) {
   return (message.version != 0 ? kHasVersion : 0) | (message.stamp.number != 0 ? kHasStamp : 0) |
-         (message.supersedes.empty() ? 0 : kSupersedes) | (message.was_qos0 ? kWasQos0 : 0);
+         (message.supersedes.empty() ? 0 : kSupersedes) | (message.was_qos0 ? kWasQos0 : 0) |
+         (message.is_stub ? kIsStub : 0);
 }
 
 std::uint64_t more_flags_of(const MessageRecord& message) {
@@ -94,6 +97,7 @@ void put_order(auto& to, const MessageRecord& message) {
 
 void take_order(BigEndianReader& from, std::uint64_t flags, MessageRecord& message) {
   message.was_qos0 = (flags & kWasQos0) != 0;
+  message.is_stub = (flags & kIsStub) != 0;
   if ((flags & kHasVersion) != 0) {
     message.version = from.number(8);
   }
@@ -282,6 +286,23 @@ std::string to_retain(std::string record) {
 
 bool is_to_retain(std::string_view record) {
   return (static_cast<unsigned char>(record.at(0)) & kToRetain) != 0;
+}
+
+std::optional<std::string> stub_of(ByteView record, std::size_t payload_bytes_min) {
+  BigEndianReader reader(record);
+  MessageRecord message = take_record(reader).value();
+  const auto ref = ref_in(record);
+  // The broker's own records are in the memory of every node.
+  if (message.tenant == kOwnTenant || (!ref && message.payload.size() < payload_bytes_min)) {
+    return std::nullopt;
+  }
+  Bytes print;
+  put_big_endian(print, ref ? ref->size : message.payload.size(), 4);
+  put_big_endian(print, ref ? ref->checksum : crc32c(message.payload), 4);
+  message.payload = print;
+  message.is_ref = false;
+  message.is_stub = true;
+  return std::string(shared_record(message).view());
 }
 
 SharedText for_queues(std::string_view record) {

@@ -9,7 +9,7 @@
 //                  5: the payload is a reference (payload_ref.h); 6: has an itinerary;
 //                  7: a third byte of flags follows]
 //   [third flags u8  from feature level 4 on; bit 0: has a version; 1: has a stamp; 2: supersedes;
-//                  3: was published at QoS 0]
+//                  3: was published at QoS 0; 4: is a stub]
 //   [tenant u32] [publisher u64] [lifetime u64, milliseconds] [epoch u64]
 //   [target          group u64, its shard u16; sizes of client id and filter, u32 each; both texts]
 //   [groups          count u16, ids u64]
@@ -96,6 +96,8 @@ struct MessageRecord {
   ByteView supersedes = {};
   // The message was published at QoS 0. `qos` is 1, and only queues that take QoS 0 get it.
   bool was_qos0 = false;
+  // `payload` holds only the size and the CRC-32C of a retained payload, u32 each. No log has it.
+  bool is_stub = false;
 
   // Returns whether a shard matches the message against the subscriptions of its sessions.
   [[nodiscard]] bool is_for_subscribers() const {
@@ -120,6 +122,8 @@ void add_refs(std::string_view records, PayloadRefs& refs);
 [[nodiscard]] std::size_t whole_size(ByteView record);
 // Takes a record with a reference. Returns the bytes that precede the payload in the whole record.
 [[nodiscard]] Bytes head_of_whole(ByteView record);
+// Returns the stub of a valid record, or nothing if the payload is too small to be left out.
+[[nodiscard]] std::optional<std::string> stub_of(ByteView record, std::size_t payload_bytes_min);
 // Returns the record with `to_retain` set.
 [[nodiscard]] std::string to_retain(std::string record);
 [[nodiscard]] bool is_to_retain(std::string_view record);

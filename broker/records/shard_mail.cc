@@ -16,6 +16,7 @@ void ShardMail::clear() {
   retained_barriers.clear();
   given_up.clear();
   payloads.clear();
+  retained_asks.clear();
 }
 
 Answer& Answers::add(ThreadIndex to, NodeId node) {

@@ -138,6 +138,19 @@ struct PayloadAhead {
   ThreadIndex from;
   Token token;
   SharedText payload;
+  Destinations to = {};  // With `groups`, any node may need it, because no member is chosen yet.
+};
+
+// Asks for the stored retained message of a topic (docs/internals/retained-on-disk.md).
+// RetainedFound answers, unless no replica is reached.
+struct RetainedAsk {
+  ThreadIndex from;
+  std::uint64_t number = 0;
+  ShardId shard;
+  TenantId tenant;
+  std::string topic;
+  std::uint64_t version = 0;  // That of the stub.
+  std::uint32_t attempt = 0;  // Each attempt goes to the next replica.
 };
 
 // A registered client, which only its shard's leader knows, has disconnected (P-12).
@@ -161,12 +174,14 @@ struct ShardMail {
   std::vector<RetainedBarrier> retained_barriers;
   std::vector<GivenUp> given_up;
   std::vector<PayloadAhead> payloads;
+  std::vector<RetainedAsk> retained_asks;
 
   [[nodiscard]] bool empty() const {
     return publishes.empty() && node_publishes.empty() && clients_left.empty() &&
            requests.empty() && routes_heard.empty() && node_routes.empty() &&
            full_members.empty() && members_here.empty() && node_barriers.empty() &&
-           retained_barriers.empty() && given_up.empty() && payloads.empty();
+           retained_barriers.empty() && given_up.empty() && payloads.empty() &&
+           retained_asks.empty();
   }
   // Keeps the memory.
   void clear();
@@ -226,11 +241,17 @@ struct RoutesSwept {
   std::uint32_t first = 0;  // Generations before this one stay. This ends an unfinished one alone.
 };
 // A shard in a cluster now stores this record as its topic's retained message; an empty payload
-// means that the topic has none any more. The topic's home gets this answer (home_of).
+// means that the topic has none any more. The topic's home gets this answer (home_of). On a single
+// node the home has the message already, and gets a stub when it is stored.
 struct RetainedTold {
   ShardId shard;
   std::string record;
   std::chrono::milliseconds age{};  // Time that has passed since the lifetime began.
+};
+struct RetainedFound {
+  std::uint64_t number = 0;
+  std::string record;      // It is empty if the replica has none.
+  bool is_as_far = false;  // The replica has had the version of the stub.
 };
 // Reports a route change like RouteTold, but for a subscription of another node's clients.
 struct NodeRouteTold {
@@ -328,9 +349,10 @@ struct WillToMatch {
   bool is_dropped = false;  // This dead letter must reach nobody.
 };
 
-using Answer = std::variant<Done, Refused, Told, Delivered, RouteTold, RetainedTold, NodeRouteTold,
-                            RoutesTold, LeaseState, NodeNamed, MoveClients, ForNode, WillToMatch,
-                            ConnectionLost, FeaturesTold, ReadBegins, RoutesSwept, CutOff>;
+using Answer =
+    std::variant<Done, Refused, Told, Delivered, RouteTold, RetainedTold, NodeRouteTold, RoutesTold,
+                 LeaseState, NodeNamed, MoveClients, ForNode, WillToMatch, ConnectionLost,
+                 FeaturesTold, ReadBegins, RoutesSwept, CutOff, RetainedFound>;
 
 // Returns the thread that holds the retained messages of a shard's topics in memory.
 [[nodiscard]] constexpr ThreadIndex home_of(ShardId shard, std::uint16_t thread_count) {

@@ -42,6 +42,7 @@ class ProcessRoutes {
   void lookup(ThreadIndex reader, TenantId tenant, mqtt::TopicName topic,
               std::vector<Destination>& out) const;
 
+  [[nodiscard]] bool has_route(ThreadIndex reader, TenantId tenant, mqtt::TopicName topic) const;
   // Says whether a full queue refuses the messages of this topic. Thread: that of `reader`.
   [[nodiscard]] bool is_refused(ThreadIndex reader, TenantId tenant, mqtt::TopicName topic) const {
     return has_full_queues_.load(std::memory_order_acquire) &&
@@ -60,8 +61,6 @@ class ProcessRoutes {
 
  private:
   struct Reader;
-
-  [[nodiscard]] bool has_route(ThreadIndex reader, TenantId tenant, mqtt::TopicName topic) const;
 
   RouteTable table_;
   std::vector<std::unique_ptr<Reader>> readers_;

@@ -16,11 +16,22 @@ namespace {
 
 constexpr std::size_t kShapesMax = 64;
 
-void resolve_clean(TenantId& tenant, Destination& destination) {
-  if (destination.kind == Destination::Kind::kShard && is_of_clean(tenant)) {
+// Takes out of the tenant what belongs to the destination, and returns the part.
+mqtt::Part resolve(TenantId& tenant, Destination& destination) {
+  using enum Destination::Kind;
+  if (destination.kind != kShard && destination.kind != kGroup) {
+    return {};
+  }
+  const mqtt::Part part = part_in(std::exchange(tenant, without_part(tenant)));
+  if (destination.kind == kGroup) {
+    destination.parts = part.count;
+    return {};
+  }
+  if (is_of_clean(tenant)) {
     tenant = toggle_clean(tenant);
     destination = Destination::of_clean(destination.shard());
   }
+  return part;
 }
 
 }  // namespace
@@ -59,14 +70,15 @@ struct alignas(64) RouteTable::Scratch {
 };
 
 // There are few destinations (threads, nodes, shards, groups) and many filters, so filters refer to
-// destinations by small numbers. Each generation of a destination has its own number.
+// destinations by small numbers. Each generation and part of a destination has its own number.
 class RouteTable::State {
  public:
   explicit State(const HashKey& key) : own_(key), key_(key), others_(key) {}
 
-  bool add(TenantId tenant, mqtt::TopicFilter filter, const Destination& destination,
+  bool add(TenantId tenant, mqtt::TopicFilter filter, Destination destination,
            std::uint32_t generation) {
-    const Number number = number_of(destination, generation);
+    const mqtt::Part part = resolve(tenant, destination);
+    const Number number = number_of(destination, generation, part);
     if (!add(tenant, filter, number)) {
       return false;
     }
@@ -78,9 +90,10 @@ class RouteTable::State {
     return true;
   }
 
-  bool remove(TenantId tenant, mqtt::TopicFilter filter, const Destination& destination,
+  bool remove(TenantId tenant, mqtt::TopicFilter filter, Destination destination,
               std::uint32_t generation) {
-    const auto known = numbers_.find(name_of(destination, generation));
+    const mqtt::Part part = resolve(tenant, destination);
+    const auto known = numbers_.find(name_of(destination, generation, part));
     if (known == numbers_.end() || !remove(tenant, filter, known->second)) {
       return false;
     }
@@ -127,7 +140,7 @@ class RouteTable::State {
       others_.walk(tenant, topic, scratch.walk);
       for (const NodeIndex node : scratch.walk.hits) {
         for (const Entry entry : others_.entries(node)) {
-          found(entry.key, scratch);
+          found(entry.key, topic, scratch);
         }
       }
     }
@@ -138,19 +151,31 @@ class RouteTable::State {
   [[nodiscard]] bool empty() const { return numbers_.empty(); }
   [[nodiscard]] bool has_full_queues() const { return !full_.empty(); }
   [[nodiscard]] bool has_qos0_queues() const { return !of_qos0_.empty(); }
+  [[nodiscard]] bool has_parts() const { return slots_of_parts_ > 0; }
+  [[nodiscard]] std::uint8_t parts_of(std::uint64_t group) const {
+    const Destination widest{Destination::Kind::kGroup, group, mqtt::kPartsMax};
+    const auto end = numbers_.upper_bound(name_of(widest, UINT32_MAX));
+    const Destination* last =
+        end == numbers_.begin() ? nullptr : &slots_[std::prev(end)->second].destination;
+    return last != nullptr && last->kind == widest.kind && last->number == group ? last->parts : 0;
+  }
   [[nodiscard]] std::size_t bytes() const { return prints_.bytes() + others_.bytes(); }
   [[nodiscard]] std::uint64_t version() const { return version_; }
   [[nodiscard]] const HashKey& key() const { return key_; }
 
  private:
   using Number = FingerprintTable::Number;
-  using Name = std::tuple<Destination::Kind, std::uint64_t, std::uint32_t>;
+  using Name =
+      std::tuple<Destination::Kind, std::uint64_t, std::uint8_t, std::uint32_t, std::uint32_t>;
   using Numbers = std::map<Name, Number>;
   using Counts = std::map<Number, std::size_t>;
   struct Slot {
+    [[nodiscard]] bool is_of_parts() const { return destination.parts > 1 || !part.is_whole(); }
+
     Destination destination;
+    mqtt::Part part;
     std::size_t filters = 0;  // Number of filters that use this slot; 0 means free.
-    Number oldest = 0;  // The destination's oldest generation, which stands for all in a result.
+    Number oldest = 0;        // The destination's first slot, which stands for all in a result.
   };
   struct Used {
     Shape shape;
@@ -164,12 +189,13 @@ class RouteTable::State {
     return is_of_full_queues(tenant) ? &full_ : nullptr;
   }
 
-  static Name name_of(const Destination& destination, std::uint32_t generation) {
-    return {destination.kind, destination.number, generation};
+  static Name name_of(const Destination& destination, std::uint32_t generation,
+                      mqtt::Part part = {}) {
+    return {destination.kind, destination.number, destination.parts, generation, part.number()};
   }
 
-  Number number_of(const Destination& destination, std::uint32_t generation) {
-    const auto [at, is_new] = numbers_.try_emplace(name_of(destination, generation), 0);
+  Number number_of(const Destination& destination, std::uint32_t generation, mqtt::Part part) {
+    const auto [at, is_new] = numbers_.try_emplace(name_of(destination, generation, part), 0);
     if (is_new) {
       if (free_.empty()) {
         free_.push_back(static_cast<Number>(slots_.size()));
@@ -178,12 +204,15 @@ class RouteTable::State {
       at->second = free_.back();
       free_.pop_back();
       slots_[at->second].destination = destination;
+      slots_[at->second].part = part;
+      slots_of_parts_ += slots_[at->second].is_of_parts() ? 1 : 0;
       note_oldest(destination);
     }
     return at->second;
   }
 
   void release(Numbers::iterator at) {
+    slots_of_parts_ -= slots_[at->second].is_of_parts() ? 1 : 0;
     free_.push_back(at->second);
     numbers_.erase(at);
     note_oldest(slots_[free_.back()].destination);
@@ -273,7 +302,7 @@ class RouteTable::State {
       }
     }
     for (const std::uint64_t print : scratch.looks) {
-      prints_.for_each(print, [&](Number number) { found(number, scratch); });
+      prints_.for_each(print, [&](Number number) { found(number, topic, scratch); });
     }
   }
 
@@ -282,8 +311,11 @@ class RouteTable::State {
     prints_.prefetch(scratch.looks.back());
   }
 
-  void found(Number number, Scratch& scratch) const {
+  void found(Number number, mqtt::TopicName topic, Scratch& scratch) const {
     const Slot& slot = slots_[number];
+    if (!slot.part.takes(topic.text())) {
+      return;
+    }
     if (Scratch::Seen& seen = scratch.seen[slot.oldest]; seen.search != scratch.search) {
       seen = {slot.destination, scratch.search};
       scratch.found.push_back(slot.oldest);
@@ -301,6 +333,7 @@ class RouteTable::State {
   std::vector<Number> free_;
   Counts full_;     // So many filters of a slot are those of full queues.
   Counts of_qos0_;  // So many are those of queues that take QoS 0.
+  std::size_t slots_of_parts_ = 0;
   std::uint64_t version_ = 0;
 };
 
@@ -324,12 +357,10 @@ RouteTable::~RouteTable() = default;
 
 bool RouteTable::add(TenantId tenant, mqtt::TopicFilter filter, Destination destination,
                      std::uint32_t generation) {
-  resolve_clean(tenant, destination);
   return state_->add(tenant, filter, destination, generation);
 }
 bool RouteTable::remove(TenantId tenant, mqtt::TopicFilter filter, Destination destination,
                         std::uint32_t generation) {
-  resolve_clean(tenant, destination);
   return state_->remove(tenant, filter, destination, generation);
 }
 void RouteTable::sweep(Destination destination, std::uint32_t first, std::uint32_t end) {
@@ -342,6 +373,8 @@ void RouteTable::lookup(TenantId tenant, mqtt::TopicName topic,
 bool RouteTable::empty() const { return state_->empty(); }
 bool RouteTable::has_full_queues() const { return state_->has_full_queues(); }
 bool RouteTable::has_qos0_queues() const { return state_->has_qos0_queues(); }
+bool RouteTable::has_parts() const { return state_->has_parts(); }
+std::uint8_t RouteTable::parts_of(std::uint64_t group) const { return state_->parts_of(group); }
 std::size_t RouteTable::bytes() const { return state_->bytes(); }
 std::uint64_t RouteTable::version() const { return state_->version(); }
 

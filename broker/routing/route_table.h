@@ -20,6 +20,7 @@
 
 #include "base/encoding/siphash.h"
 #include "base/ids.h"
+#include "broker/mqtt/text/part.h"
 #include "broker/mqtt/text/topic.h"
 
 namespace godwit::routing {
@@ -35,6 +36,8 @@ struct Destination {
   };
   Kind kind = Kind::kIoThread;
   std::uint64_t number = 0;  // The ThreadIndex, NodeId, ShardId or id of the shared group.
+  // A lookup returns a group once for each number of parts that some member is in.
+  std::uint8_t parts = 1;
 
   [[nodiscard]] static Destination of(ThreadIndex thread) {
     return {Kind::kIoThread, thread.value()};
@@ -80,6 +83,25 @@ struct Destination {
 }
 [[nodiscard]] constexpr bool is_of_qos0_queues(TenantId tenant) {
   return tenant.value() >> 29U == 6;
+}
+
+// The route of a queue in parts has its part in the bits 16 to 27 of any of these tenants. A table
+// has it under the tenant without them. A shard is then found only for the topics of that part.
+inline constexpr unsigned kPartShift = 16;
+[[nodiscard]] constexpr TenantId with_part(TenantId tenant, mqtt::Part part) {
+  return TenantId(tenant.value() | part.number() << kPartShift);
+}
+[[nodiscard]] constexpr mqtt::Part part_in(TenantId tenant) {
+  return mqtt::Part::from_number(tenant.value() >> kPartShift);
+}
+[[nodiscard]] constexpr TenantId without_part(TenantId tenant) {
+  return TenantId(tenant.value() ^ part_in(tenant).number() << kPartShift);
+}
+
+// The first part of a connector has its client id as a route of this tenant, whose highest bits are
+// 1110. So every node knows how many parts there are.
+[[nodiscard]] constexpr TenantId connectors_with(std::uint8_t parts) {
+  return TenantId(0xEU << 28U | parts);
 }
 
 class RouteTable {
@@ -129,6 +151,9 @@ class RouteTable {
   [[nodiscard]] bool empty() const;
   [[nodiscard]] bool has_full_queues() const;
   [[nodiscard]] bool has_qos0_queues() const;
+  [[nodiscard]] bool has_parts() const;
+  // Returns the most parts that a member of the group is in, or 0 if there is none.
+  [[nodiscard]] std::uint8_t parts_of(std::uint64_t group) const;
   // Returns the approximate memory use.
   [[nodiscard]] std::size_t bytes() const;
   // The version rises whenever the result of a lookup may change.

@@ -28,6 +28,7 @@ struct Share {
   bool all_topics_allowed = false;  // Delivery needs no policy check.
   // The current access rules deny the group's messages to this client, so the group skips it.
   bool is_barred = false;
+  std::uint8_t when_full = 0;    // The session's shard has this records::WhenFull.
   std::uint32_t identifier = 0;  // Subscription Identifier; 0: none.
   // Number of the group's messages that the session holds and its client has not finished. They are
   // in the window, and with a hash strategy also in the queue.

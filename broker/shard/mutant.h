@@ -68,6 +68,9 @@ enum class Mutant : std::uint32_t {
   kAllRoutesAreClean = 725,      // Publishes leave out the persistent sessions of a lost shard too.
   kQueuedStraightIsLost = 740,   // A member drops the straight messages that it should give back.
   kEveryQueueTakesQos0 = 744,    // A session gets QoS 0 from its queue too, without the choice.
+  kFullGroupDrops = 746,         // A group that should refuse drops its oldest message.
+  kJoinsFirstPartOnly = 747,     // The other parts of a group never hear of a member.
+  kEveryPartTakes = 748,         // The part of a connector takes all topics that reach its shard.
 };
 
 }  // namespace godwit::shard

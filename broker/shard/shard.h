@@ -81,6 +81,7 @@ class Shard {
  private:
   friend class Directory;  // It only reads.
   friend void forget_receipts(Shard& shard);
+  friend void merge_parts(Shard& shard);
 
   // Each command has one overload, in commands/.
   void operator()(const records::Attach& attach);

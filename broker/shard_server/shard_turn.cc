@@ -80,7 +80,7 @@ ShardTurn::ShardTurn(ShardServer& server, TurnOutput& output, std::uint16_t fron
       routes_(std::make_unique<routing::ProcessRoutes>(server.shards().identity().hash_key,
                                                        front_count)),
       answers_(front_count) {
-  server.late_receivers().use(*routes_);
+  server.proposer().late_receivers().use(*routes_);
 }
 
 void ShardTurn::apply_routes(Answers& answers) {
@@ -89,7 +89,7 @@ void ShardTurn::apply_routes(Answers& answers) {
       return one.to != ThreadIndex(0) && is_for_the_table(one.answer);
     });
   }
-  write_table(*routes_, server_->late_receivers(), answers);
+  write_table(*routes_, server_->proposer().late_receivers(), answers);
 }
 
 void ShardTurn::run() {
@@ -105,6 +105,9 @@ void ShardTurn::end() {
   }
   if (auto work = server_->take_work(); !work.empty()) {
     output_->write(std::move(work));
+  }
+  if (auto reads = server_->values().take_reads(); !reads.empty()) {
+    output_->read(std::move(reads));
   }
   output_->send(server_->take_to_peers());
   answer_fronts(server_->take_answers());

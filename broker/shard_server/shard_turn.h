@@ -22,6 +22,8 @@ class TurnOutput {
  public:
   virtual ~TurnOutput() = default;
   virtual void write(std::vector<replica::CommitWork> work) = 0;
+  // The reads go back to StoredValues::finish.
+  virtual void read(std::vector<RowRead> reads) = 0;
   virtual void send(ToPeers to_peers) = 0;
   // Moves the answers out of `answers`. The front receives them in the order of the calls.
   virtual void answer(ThreadIndex front, std::vector<Answer>& answers) = 0;

@@ -56,6 +56,8 @@ enum class Feature : std::uint8_t {
   kStraightToAll,
   kQueuedQos0,
   kConnectorOptions,
+  kParts,
+  kRetainedOnDisk,
 };
 
 struct FeatureRow {
@@ -90,6 +92,8 @@ inline constexpr auto kFeatures = std::to_array<FeatureRow>({
     {Feature::kQueuedQos0, 4, "Queues that take QoS 0, and bridges that copy retained messages"},
     {Feature::kConnectorOptions, 4,
      "Stored connectors with the options of 0.4.0, and counts of filtered messages"},
+    {Feature::kParts, 4, "Queues in parts, and shared groups that refuse when they are full"},
+    {Feature::kRetainedOnDisk, 4, "Retained payloads that are read from the disk of a replica"},
 });
 
 [[nodiscard]] constexpr const FeatureRow& row_of(Feature feature) {

@@ -15,6 +15,7 @@ SECTIONS = ("limits", "access", "rate", "queue", "flapping")
 WITHOUT_A_ROW = {
     "access.authentication_threads": "It refuses nobody.",
     "queue.queue_qos0": "It refuses nobody. What enters a queue by it is judged as any other message there.",
+    "limits.retained_cache_bytes": "It refuses nobody.",
     "limits.authentication_queue_max": "It is the former name of limits.waiting_logins_max.",
     "limits.keep_alive_seconds_max limits.receive_maximum limits.send_window_max limits.topic_alias_maximum limits.topic_alias_bytes_max":
         "They bound fields of MQTT's packets, which the clients of other protocols cannot choose.",

@@ -40,6 +40,8 @@ FrontWorld::FrontWorld(const WorldOptions& options)
         .is_clustered = options.process != nullptr && options.process->disk.is_clustered(),
         .is_in_memory = options.is_in_memory,
         .placement_key = options.placement_key,
+        .reads_values = !options.is_in_memory && shards_->server().shards().identity().has(
+                                                     membership::Feature::kRetainedOnDisk),
         .space_is_low = options.space_is_low,
         .routes = &shards_->kit().routes()};
     const front::FrontSettings settings{.self = ThreadIndex(i),
@@ -60,7 +62,8 @@ FrontWorld::FrontWorld(const WorldOptions& options)
                                         .rates = options.rates,
                                         .rate_ledger = rate_ledger,
                                         .retained_writes = retained_writes,
-                                        .beat = options.beat};
+                                        .beat = options.beat,
+                                        .group_rules = options.group_rules};
     Thread& thread = threads_[i];
     thread.front = std::make_unique<front::Front>(settings, policy, random_, *thread.metrics,
                                                   Log(log_sink), now_);

@@ -289,6 +289,13 @@ void NodeKit::write(std::vector<replica::CommitWork> work) {
   move_behind(gathered_, work);
 }
 
+void NodeKit::read(std::vector<RowRead> reads) {
+  for (RowRead& one : reads) {
+    read_row(store_, one);
+  }
+  server_->values().finish(std::move(reads));
+}
+
 void NodeKit::send(ToPeers to_peers) {
   for (auto& [node, frame] : to_peers.frames) {
     move_behind(to_peers_.frames[node].messages, frame.messages);

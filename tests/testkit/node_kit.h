@@ -157,6 +157,7 @@ class NodeKit final : public Clock, public Random, private TurnOutput {
 
   // These functions implement TurnOutput.
   void write(std::vector<replica::CommitWork> work) override;
+  void read(std::vector<RowRead> reads) override;
   void send(ToPeers to_peers) override;
   void answer(ThreadIndex front, std::vector<Answer>& answers) override;
 

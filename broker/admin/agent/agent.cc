@@ -5,6 +5,7 @@
 
 #include "broker/admin/agent/json_values.h"
 #include "broker/admin/agent/scans.h"
+#include "broker/connector/session/parts.h"
 #include "broker/front/common/rates/rate_ledger.h"
 #include "broker/front/connections/steering/directory.h"
 #include "broker/front/connections/steering/steering.h"
@@ -199,7 +200,7 @@ Outcome<ConnectorsQuestion::Reply> Agent::reply_to(const ConnectorsQuestion& que
   for (connector::Status& status : connectors_of(host_)) {
     if (question.name.empty()) {
       reply.emplace_back(std::move(status)).definition.clear();
-    } else if (status.name == question.name) {
+    } else if (connector::whole_of(status.name) == question.name) {
       reply.push_back(std::move(status));
     }
   }

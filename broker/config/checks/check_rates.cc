@@ -37,6 +37,16 @@ struct LimitTableChecker {
     }
   }
 
+  void check(const front::GroupRule& rule) const {
+    const std::string_view text = rule.subscription;
+    if (!text.starts_with("$share/") ||
+        (!text.ends_with('*') && mqtt::TopicFilter::check(text, {}))) {
+      report("group.subscription",
+             "must be a shared subscription, such as $share/workers/jobs/#; "
+             "$queue/TOPIC is $share/$queue/TOPIC");
+    }
+  }
+
   void check(const front::RateRule& rule) const {
     check_listener("rate.listener", rule.selector.listener);
     const auto range = access::AddressRange::parse(rule.address);
@@ -68,6 +78,9 @@ void check_rates_and_queues(const Config& config, const Origins& origins, Proble
   const std::vector<std::string> listeners = listener_names(config.listeners);
   for (std::size_t at = 0; at < config.queues.size(); ++at) {
     LimitTableChecker{listeners, origins, problems, at}.check(config.queues[at]);
+  }
+  for (std::size_t at = 0; at < config.groups.size(); ++at) {
+    LimitTableChecker{listeners, origins, problems, at}.check(config.groups[at]);
   }
   bool is_hidden = false;
   for (std::size_t at = 0; at < config.rates.size(); ++at) {

@@ -33,6 +33,8 @@ consteval std::array<Option, Count> all_reloadable(std::array<Option, Count> row
 [[nodiscard]] std::span<const Option> cluster_option_rows();
 // Returns the rows of the sections `limits` and `queue`.
 [[nodiscard]] std::span<const Option> limit_option_rows();
+// Returns the rows of the section `group`.
+[[nodiscard]] std::span<const Option> group_option_rows();
 // Returns the rows of the sections `rate` and `flapping`.
 [[nodiscard]] std::span<const Option> rate_option_rows();
 // Returns the rows of the sections `connector` and `connectors`.

@@ -1,5 +1,6 @@
 // These are the rows of `[[connector]]` and `[connectors]`. All of them are reloadable.
 
+#include <algorithm>
 #include <array>
 
 #include "broker/config/options/field.h"
@@ -84,6 +85,13 @@ constexpr std::array kConnectorRows = all_reloadable(std::array{
            .type = OptionType::kBoolean,
            .help = "The queue takes QoS 0 too, up to half of its limits.",
            .field = OPTION_FIELD(config.connectors.at(instance).queue_qos0)},
+    Option{.name = "connector.parts",
+           .type = OptionType::kInteger,
+           .min = 1,
+           .max = mqtt::kPartsMax,
+           .help = "The topics are divided among so many queues, each with its own owner and "
+                   "connection. It cannot change once the queue exists.",
+           .field = OPTION_FIELD(config.connectors.at(instance).parts)},
     Option{.name = "connector.tries_max",
            .type = OptionType::kInteger,
            .min = 0,
@@ -316,8 +324,50 @@ constexpr std::array kConnectorRows = all_reloadable(std::array{
            .field = OPTION_FIELD(config.connector_settings.dead_bytes_max)},
 });
 
+// The names are in the order of records::WhenFull.
+constexpr std::array<std::string_view, 3> kGroupWhenFull = {"auto", "drop_oldest", "refuse"};
+
+OptionValue read_group_when_full(const Config& config, std::size_t instance) {
+  return std::string(
+      kGroupWhenFull.at(static_cast<std::size_t>(config.groups.at(instance).when_full)));
+}
+
+void write_group_when_full(Config& config, std::size_t instance, const OptionValue& value) {
+  const auto* name = std::ranges::find(kGroupWhenFull, std::get<std::string>(value));
+  config.groups.at(instance).when_full =
+      static_cast<records::WhenFull>(name - kGroupWhenFull.begin());
+}
+
+constexpr std::array kGroupRows = {
+    Option{
+        .name = "group.subscription",
+        .type = OptionType::kText,
+        .help = "The table is for this shared subscription, such as $share/workers/jobs/#. A text "
+                "that ends in * is a prefix.",
+        .field = OPTION_FIELD(config.groups.at(instance).subscription),
+    },
+    Option{
+        .name = "group.parts",
+        .type = OptionType::kInteger,
+        .min = 1,
+        .max = mqtt::kPartsMax,
+        .help = "In a cluster, the group's queue lies in so many shards, which share its limits.",
+        .field = OPTION_FIELD(config.groups.at(instance).parts),
+    },
+    Option{
+        .name = "group.when_full",
+        .type = OptionType::kChoice,
+        .choices = "auto refuse drop_oldest",
+        .help = "A full queue refuses matching publishes (0x97), or drops its oldest messages. "
+                "With auto, only a queue of AMQP refuses.",
+        .field = {.read = &read_group_when_full, .write = &write_group_when_full},
+    },
+};
+
 }  // namespace
 
 std::span<const Option> connector_option_rows() { return kConnectorRows; }
+
+std::span<const Option> group_option_rows() { return kGroupRows; }
 
 }  // namespace godwit::config

@@ -208,6 +208,15 @@ constexpr std::array kLimitRows = {
         .field = OPTION_FIELD(config.limits.retained.bytes_max),
     },
     Option{
+        .name = "limits.retained_cache_bytes",
+        .type = OptionType::kBytes,
+        .min = 0,
+        .max = kTiB,
+        .help = "Memory for retained payloads that are on a disk too. Others are read back when a "
+                "subscriber needs them.",
+        .field = OPTION_FIELD(config.limits.retained.cache_bytes),
+    },
+    Option{
         .name = "limits.memory_budget_bytes",
         .type = OptionType::kBytes,
         .min = 16 * kMiB,

@@ -109,6 +109,11 @@ constexpr std::array kSections = {
                     "table that matches applies: see `limits.md`.",
             .resize = [](Config& config, std::size_t count) { config.queues.resize(count); },
             .size = [](const Config& config) { return config.queues.size(); }},
+    Section{.name = "group",
+            .help = "The queues of some shared groups, `[[group]]` for each. The first table that "
+                    "matches applies: see `parts.md`.",
+            .resize = [](Config& config, std::size_t count) { config.groups.resize(count); },
+            .size = [](const Config& config) { return config.groups.size(); }},
     Section{.name = "rate",
             .help =
                 "Rates and quotas at each node, `[[rate]]` for each. The first table that matches "
@@ -149,8 +154,9 @@ const std::vector<Option>& all_options() {
     std::vector<Option> all;
     for (const std::span<const Option> rows :
          {general_option_rows(), listener_option_rows(), gateway_option_rows(),
-          storage_option_rows(), cluster_option_rows(), limit_option_rows(), rate_option_rows(),
-          connector_option_rows(), listener_name_rows(), authenticator_option_rows()}) {
+          storage_option_rows(), cluster_option_rows(), limit_option_rows(), group_option_rows(),
+          rate_option_rows(), connector_option_rows(), listener_name_rows(),
+          authenticator_option_rows()}) {
       all.insert(all.end(), rows.begin(), rows.end());
     }
     std::ranges::stable_sort(

@@ -14,7 +14,7 @@
 
 #include "base/os/clocks.h"
 #include "broker/connector/control.h"
-#include "broker/connector/session/tally.h"
+#include "broker/connector/session/ledger.h"
 
 namespace godwit::runner {
 

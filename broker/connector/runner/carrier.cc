@@ -20,7 +20,7 @@ Carrier::Carrier(const Needs& needs)
       session_(needs.link.session()),
       out_(session_.out()),
       pauses_(std::chrono::seconds(needs.task.definition.pause_seconds_max)),
-      mark_(needs.node.directory, needs.task.definition.name),
+      mark_(needs.node.directory, needs.task.name()),
       rejections_told_(needs.board.tally().rejected.read()) {}
 
 void Carrier::run() {

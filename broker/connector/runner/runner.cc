@@ -14,7 +14,7 @@ Runner::Runner(const Surroundings& node, Task task, Board& board, std::function<
     : node_(node),
       task_(std::move(task)),
       board_(board),
-      log_(node.log.with("connector", task_.definition.name)),
+      log_(node.log.with("connector", task_.name())),
       stop_(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
   board_.set(State::kStarting);
   thread_.start("connector", [this, tell = std::move(ended)] {

@@ -6,7 +6,7 @@
 
 #include "base/telemetry/log.h"
 #include "base/time.h"
-#include "broker/connector/definition.h"
+#include "broker/connector/session/parts.h"
 #include "broker/mqtt/types/limits.h"
 #include "broker/net/sockets/owned_socket.h"
 
@@ -29,6 +29,9 @@ struct Task {
   bool is_paused = false;
   bool counts_filtered = false;  // As in connector::Session::Needs.
 
+  [[nodiscard]] std::string name() const {
+    return connector::name_of_part(definition.name, definition.part.index);
+  }
   // Such a task only sets up the queue of dead letters.
   [[nodiscard]] bool is_for_letters() const { return definition.name == letters.name; }
   friend bool operator==(const Task&, const Task&) = default;

@@ -4,13 +4,13 @@
 #include <sqlite3.h>
 
 #include <algorithm>
-#include <ctime>
 #include <mutex>
 #include <shared_mutex>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "base/os/clocks.h"
 #include "broker/connector/field.h"
 #include "broker/connector/selection/functions.h"
 #include "broker/connector/selection/message_table.h"
@@ -49,12 +49,6 @@ auto in_shared_heap(const Work& work) {
   }
   const std::scoped_lock alone(heap_users);
   return work();
-}
-
-std::chrono::nanoseconds thread_time() {
-  timespec time{};
-  clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
-  return std::chrono::seconds(time.tv_sec) + std::chrono::nanoseconds(time.tv_nsec);
 }
 
 // This file system opens nothing, whatever the authorizer may overlook.
@@ -171,10 +165,10 @@ class Statement final : public connector::Selection {
     auto& its = *static_cast<Statement*>(self);
     its.steps_ += kStepsPerCheck;
     if (its.steps_ == kStepsPerCheck) {
-      its.since_ = thread_time();
+      its.since_ = os::thread_time();
       return 0;
     }
-    return its.steps_ > kStepsMax || thread_time() - its.since_ > kWorkMax ? 1 : 0;
+    return its.steps_ > kStepsMax || os::thread_time() - its.since_ > kWorkMax ? 1 : 0;
   }
 
   [[nodiscard]] std::string error_text() const {

@@ -1,13 +1,31 @@
-// Draws up the balance of a connector's queue. The code is pure.
+// The counters of a connector, and the balance of its queue. The code is pure.
 #pragma once
 
 #include <algorithm>
 #include <cstdint>
 
+#include "base/telemetry/metrics.h"
 #include "broker/connector/control.h"
-#include "broker/connector/session/tally.h"
+#include "broker/mqtt/text/part.h"
 
 namespace godwit::connector {
+
+// A Tally counts what one connector has done on this node. The connector's thread writes it, and
+// any thread may read it.
+struct Tally {
+  Metric delivered;
+  Metric received;
+  Metric rejected;
+  Metric failures;
+  Metric filtered;
+  Metric lag;
+  // These count the messages of QoS 0 that are not queued. Each ends in one of the other three.
+  Metric qos0;
+  Metric qos0_delivered;
+  Metric qos0_filtered;
+  Metric qos0_dropped;
+  Metric skipped;  // The queue has passed over so many sequences.
+};
 
 // The shard has counted these messages over the life of the queue.
 struct QueueCounts {
@@ -20,6 +38,7 @@ struct QueueCounts {
   std::uint64_t oldest_age_seconds = 0;
   std::uint64_t filtered = 0;
   std::uint64_t qos0_dropped = 0;  // These have found no room, and are not in `taken`.
+  mqtt::Part part = {};
 };
 
 // `skipped` counts the sequences that the connector never saw, and is older than `counts`. It

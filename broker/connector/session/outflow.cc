@@ -241,7 +241,7 @@ void Outflow::make_letter(Held& held, std::string_view reason, std::string_view 
       bad_retained_.size() < kBadRetainedMax) {
     bad_retained_[hash_of_topic(original)] = hash_of_value(original);
   }
-  const std::string client_id = std::string(mqtt::kConnectorPrefix) + needs_.definition.name;
+  const std::string client_id = needs_.definition.session_id();
   const Letter letter(original.topic().text(), original.properties(),
                       {reason, why, client_id, needs_.milliseconds_since_1970()});
   letters_.add(letter.with(original.payload()), needs_.clock.now());

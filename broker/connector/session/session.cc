@@ -22,7 +22,7 @@ client::ClientSettings settings_of(const Definition& definition, bool takes) {
     return client::UserProperty{std::string(name), std::to_string(value)};
   };
   client::ClientSettings settings;
-  settings.client_id = std::string(mqtt::kConnectorPrefix) + definition.name;
+  settings.client_id = definition.session_id();
   settings.clean_start = false;
   settings.session_expiry_seconds = UINT32_MAX;
   settings.adopts_session = true;
@@ -34,7 +34,8 @@ client::ClientSettings settings_of(const Definition& definition, bool takes) {
       term(mqtt::kRefusesTerm, definition.when_full == WhenFull::kRefuse ? 1 : 0),
       term(mqtt::kTakesTerm, takes ? 1 : 0),
       term(mqtt::kQueuesQos0Term, definition.queue_qos0 ? 1 : 0),
-      term(mqtt::kQueuesRetainedTerm, definition.copy_retained ? 1 : 0)};
+      term(mqtt::kQueuesRetainedTerm, definition.copy_retained ? 1 : 0),
+      term(mqtt::kPartTerm, definition.part.number())};
   settings.limits.receive_maximum = definition.in_flight_max;
   settings.limits.in_flight_max = definition.in_flight_max;
   return settings;
@@ -224,7 +225,8 @@ void Session::message(const mqtt::Publish& message) {
       client_.acknowledge(message.packet_id, needs_.clock.now());
     }
   } else if (const std::string_view topic = message.topic.text();
-             !topic.starts_with(kLifeFilter) && !topic.starts_with(StoredBookmarks::kPrefix)) {
+             !topic.starts_with(kLifeFilter) && !topic.starts_with(StoredBookmarks::kPrefix) &&
+             needs_.definition.part.takes(topic)) {
     out_.add(message, qos0_name_, {0, needs_.milliseconds_since_1970()});
   }
 }

@@ -12,7 +12,7 @@
 
 #include "broker/client/client.h"
 #include "broker/connector/message.h"
-#include "broker/connector/session/tally.h"
+#include "broker/connector/session/ledger.h"
 #include "broker/connector/shaper.h"
 #include "broker/mqtt/message.h"
 #include "broker/mqtt/text/connector_terms.h"

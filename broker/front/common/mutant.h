@@ -49,6 +49,9 @@ enum class Mutant : std::uint32_t {
   kForgetsLostShard = 735,    // A read never gets the values of a shard that was down.
   kPubrecsSwap = 739,         // A PUBREC overtakes one whose reply was lost between nodes.
   kOvertakesHeld = 741,       // A publish overtakes those of its lane that wait for the beat.
+  kSendsStubs = 750,          // A read sends a retained message without its payload.
+  kSkipsUnreadValues = 751,   // A read leaves out a retained message whose payload does not come.
+  kFillsWidestParts = 749,    // A group's messages go to parts that some of its members are not in.
 };
 
 }  // namespace godwit::front

@@ -71,6 +71,8 @@ FrontProbe::FrontProbe(MetricSheet& sheet)
           &sheet.add({kGauge, "godwit_retained_messages", "Retained messages held."})),
       retained_bytes_(
           &sheet.add({kGauge, "godwit_retained_bytes", "Bytes of the retained messages held."})),
+      retained_memory_bytes_(&sheet.add(
+          {kGauge, "godwit_retained_memory_bytes", "So many of those bytes are in memory."})),
       retained_read_bytes_(&sheet.add({kGauge, "godwit_retained_read_bytes",
                                        "Bytes held for retained reads that are under way."})),
       fanouts_sliced_(&sheet.add({kCounter, "godwit_long_fanouts_total",

@@ -93,7 +93,8 @@ class FrontProbe {
     alias_bytes_->add(static_cast<std::int64_t>(bytes_now) -
                       static_cast<std::int64_t>(bytes_before));
   }
-  void retained_is(std::size_t messages, std::size_t bytes) {
+  void retained_is(std::size_t messages, std::size_t bytes, std::size_t memory_bytes) {
+    retained_memory_bytes_->set(static_cast<std::int64_t>(memory_bytes));
     retained_messages_->set(static_cast<std::int64_t>(messages));
     retained_bytes_->set(static_cast<std::int64_t>(bytes));
   }
@@ -134,10 +135,11 @@ class FrontProbe {
   }
 
   [[nodiscard]] std::size_t memory_bytes(bool with_routes = true) const {
-    return static_cast<std::size_t>(
-               queued_bytes_->read() + in_flight_bytes_->read() + write_buffer_bytes_->read() +
-               alias_bytes_->read() + retained_bytes_->read() + retained_read_bytes_->read() +
-               subscription_bytes_->read() + waiting_fanout_bytes_->read() - route_bytes_shown_) +
+    return static_cast<std::size_t>(queued_bytes_->read() + in_flight_bytes_->read() +
+                                    write_buffer_bytes_->read() + alias_bytes_->read() +
+                                    retained_memory_bytes_->read() + retained_read_bytes_->read() +
+                                    subscription_bytes_->read() + waiting_fanout_bytes_->read() -
+                                    route_bytes_shown_) +
            (routes_ == nullptr || !with_routes ? 0 : routes_->bytes_per_reader());
   }
 
@@ -162,6 +164,7 @@ class FrontProbe {
   Metric* alias_bytes_;
   Metric* retained_messages_;
   Metric* retained_bytes_;
+  Metric* retained_memory_bytes_;
   Metric* retained_read_bytes_;
   Metric* fanouts_sliced_;
   Metric* waiting_fanout_bytes_;

@@ -16,4 +16,11 @@ QueueLimits queue_limits_of(const Candidate& who, std::span<const QueueRule> rul
           .queues_qos0 = own.queues_qos0};
 }
 
+const GroupRule& group_rule_of(std::string_view filter, std::span<const GroupRule> rules) {
+  static const GroupRule kNone;
+  const auto first = std::ranges::find_if(
+      rules, [&](const GroupRule& rule) { return Selector::fits(filter, rule.subscription); });
+  return first == rules.end() ? kNone : *first;
+}
+
 }  // namespace godwit::front

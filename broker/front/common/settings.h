@@ -72,7 +72,8 @@ struct ShardSettings {
   bool has_versions = false;
   // A read asks only the shards of its topics, because no RETAIN message of a lower level is left.
   bool reads_once = false;
-  std::uint64_t writer = 0;  // The stamps of this front have it (P-28).
+  bool reads_values = false;  // Retained payloads can be read back, so they may leave the memory.
+  std::uint64_t writer = 0;   // The stamps of this front have it (P-28).
   // This flag is set while the store is nearly full; QoS 1 and 2 publishes are then refused (P-6).
   // Null means that space is never low.
   const std::atomic<bool>* space_is_low = nullptr;
@@ -160,6 +161,7 @@ struct FrontSettings {
   std::shared_ptr<RetainedWrites> retained_writes = nullptr;
   BeatSettings beat = {};
   std::vector<StampRule> stamps = {};
+  std::vector<GroupRule> group_rules = {};
 
   [[nodiscard]] std::string_view listener_name(std::uint16_t number) const {
     return number < listener_names.size() ? listener_names[number] : std::string_view();

@@ -40,7 +40,8 @@ records::QueueChoices choices_for(const PendingConnect& connect, const QueueLimi
           .refuses = queue.refuses,
           .dead_letters = queue.dead_letters,
           .takes_nothing = connect.takes_nothing,
-          .qos0 = qos0};
+          .qos0 = qos0,
+          .part = queue.part};
 }
 
 // Returns the options of a queue that the shard has not accepted, or an empty text.

@@ -63,8 +63,8 @@ void SessionStart::take_subscriptions(SessionSlot& slot,
                                           .no_local = one.options.no_local,
                                           .retain_as_published = one.options.retain_as_published}},
                              one.options.identifier, allowed);
-    if (one.options.is_barred) {
-      needs_.subscriptions.was_barred(slot, filter);
+    if (filter.is_shared()) {
+      needs_.subscriptions.resume_shared(slot, filter, one.options);
     }
     if (one.options.retained_pending) {
       const std::uint64_t read =

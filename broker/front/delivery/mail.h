@@ -67,6 +67,7 @@ struct RetainedQuery {
   // If true, the query asks only whether a message exists. The filter must have no wildcards. The
   // reply is an empty slice whose `more` gives the answer.
   bool only_whether = false;
+  std::vector<ShardId> skipped = {};  // The reader wants no message of these shards.
 };
 struct RetainedSlice {
   std::uint64_t query = 0;
@@ -109,8 +110,10 @@ struct ShareUpdate {
     kFull,        // The member has no room, and is only a last resort.
     kDisconnected,
     kCredit,
-    kDebit,  // The member has got a message that has not passed the home.
-    kRights  // The member's rights to see messages have changed.
+    kDebit,   // The member has got a message that has not passed the home.
+    kRights,  // The member's rights to see messages have changed.
+    kRefuse,  // The member asks that the full queue refuses publishes.
+    kDropOldest
   };
   Kind kind = Kind::kJoin;
   std::uint64_t group = 0;

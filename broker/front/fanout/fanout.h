@@ -47,8 +47,9 @@ class Fanout {
   // Delivers a publish that another front has handed over. Returns FanoutResult::done.
   bool from_mail(const MailedPublish& mailed);
 
-  [[nodiscard]] bool goes_to_a_shard(TenantId tenant, mqtt::TopicName topic) const {
-    return needs_.forwarding.goes_to_a_shard(tenant, topic);
+  [[nodiscard]] records::Destinations keepers_of(TenantId tenant,
+                                                 const mqtt::Publish& publish) const {
+    return needs_.forwarding.keepers_of(tenant, publish);
   }
 
  private:

@@ -16,13 +16,26 @@ void Forwarding::look_up(TenantId tenant, mqtt::TopicName topic,
   needs_.settings.shards.routes->lookup(needs_.settings.self, tenant, topic, out);
 }
 
-bool Forwarding::goes_to_a_shard(TenantId tenant, mqtt::TopicName topic) const {
+records::Destinations Forwarding::keepers_of(TenantId tenant, const mqtt::Publish& publish) const {
+  using enum routing::Destination::Kind;
   std::vector<routing::Destination> all;
-  look_up(tenant, topic, all);
-  return std::ranges::any_of(all, [](const routing::Destination& one) {
-    return one.kind == routing::Destination::Kind::kShard ||
-           one.kind == routing::Destination::Kind::kGroup;
-  });
+  look_up(tenant, publish.topic, all);
+  records::Destinations to;
+  Bytes groups;
+  for (const routing::Destination& one : all) {
+    if (one.kind == kShard) {
+      to.shards.push_back(one.shard());
+    } else if (one.kind == kNodeAtQos0) {
+      to.nodes.emplace_back(one.number);
+    } else if (one.kind == kGroup) {
+      records::add_group(groups, records::GroupId(one.number));
+    }
+  }
+  to.groups = as_text(groups);
+  if (publish.retain) {
+    to.shards.push_back(needs_.shards.shard_of(tenant, publish.topic));
+  }
+  return to;
 }
 
 void Forwarding::find(const mqtt::Publish& publish, const PublishSource& source) {
@@ -39,6 +52,10 @@ void Forwarding::find(const mqtt::Publish& publish, const PublishSource& source)
     return;  // QoS 0 messages do not go through a log.
   }
   look_up(source.tenant, publish.topic, threads_);
+  if (publish.qos != mqtt::Qos::kAtMostOnce && needs_.routes.has_parts()) {
+    parts_.choose(publish.topic, source.share_hash(needs_.settings), source.received, threads_);
+    parts_.advance(publish.payload.size());
+  }
   if (needs_.leases.may_have_down_shards() && publish.qos != mqtt::Qos::kAtMostOnce &&
       skip_lost(threads_, source.received) && !source.is_in_shards) {
     needs_.probe.message_dropped(DropReason::kShardExcluded);
@@ -88,6 +105,7 @@ std::optional<ShardId> Forwarding::shard_of(const routing::Destination& destinat
   std::vector<routing::Destination> all;
   if (publish.qos != mqtt::Qos::kAtMostOnce) {
     look_up(tenant, publish.topic, all);
+    parts_.choose(publish.topic, std::nullopt, now, all);
     skip_lost(all, now);
   }
   return (publish.retain && is_it(needs_.shards.shard_of(tenant, publish.topic))) ||

@@ -11,6 +11,7 @@
 #include "broker/front/fanout/publish_source.h"
 #include "broker/front/fanout/qos0_queues.h"
 #include "broker/front/fanout/shared/group_nodes.h"
+#include "broker/front/fanout/shared/group_parts.h"
 #include "broker/front/fanout/shared/shared_subscriptions.h"
 #include "broker/front/retained/way_waits.h"
 #include "broker/front/shards/beat.h"
@@ -40,7 +41,8 @@ class Forwarding {
   };
   explicit Forwarding(const Needs& needs)
       : needs_(needs),
-        qos0_queues_({needs.settings, needs.leases, needs.shards, needs.beat, needs.probe}) {}
+        qos0_queues_({needs.settings, needs.leases, needs.shards, needs.beat, needs.probe}),
+        parts_(needs.settings, needs.leases) {}
 
   [[nodiscard]] Qos0Queues& qos0_queues() { return qos0_queues_; }
 
@@ -49,8 +51,10 @@ class Forwarding {
     return !needs_.settings.shards.routes->empty() || !needs_.routes.empty() ||
            !needs_.leases.knows_all_routes(now);
   }
-  // Returns whether a shard is known to want the messages of a topic at QoS 1 and 2.
-  [[nodiscard]] bool goes_to_a_shard(TenantId tenant, mqtt::TopicName topic) const;
+  // Returns the shards and groups that are known to store a publish at QoS 1 or 2, and the nodes
+  // whose clients get it from there.
+  [[nodiscard]] records::Destinations keepers_of(TenantId tenant,
+                                                 const mqtt::Publish& publish) const;
   // Returns whether a publish at QoS 1 or 2 would have to go to a shard that is down.
   [[nodiscard]] bool is_blocked(TenantId tenant, const mqtt::Publish& publish, Instant now) const {
     return needs_.leases.may_have_down_shards() &&
@@ -115,6 +119,7 @@ class Forwarding {
 
   Needs needs_;
   Qos0Queues qos0_queues_;
+  GroupParts parts_;
 
   // These members are reused for each publish.
   std::vector<routing::Destination> threads_;

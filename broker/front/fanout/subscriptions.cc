@@ -307,15 +307,47 @@ void Subscriptions::authorize_shared(SessionSlot& slot, mqtt::TopicFilter filter
   const bool has_changed = share.is_barred != is_barred;
   shared_->authorize(slot, number, allowed == access::FilterAccess::kAll, is_barred);
   report_member(*link_, *settings_, slot, filter, number);
+  const std::uint8_t chosen = share.when_full;
+  if (slot.connection != nullptr && slot.is_durable()) {
+    choose_when_full(slot, filter);
+  }
   if (has_changed && link_->is_clustered()) {
-    tell_barred(slot, filter, share);
+    link_->tell_nodes(slot.session.key.tenant, filter.text(), mqtt::Qos::kAtMostOnce, !is_barred);
+  }
+  if ((has_changed && link_->is_clustered()) || share.when_full != chosen) {
+    subscribe_again(slot, filter, share);
   }
 }
 
-void Subscriptions::tell_barred(SessionSlot& slot, mqtt::TopicFilter filter,
-                                const session::Share& share) {
-  link_->tell_nodes(slot.session.key.tenant, filter.text(), mqtt::Qos::kAtMostOnce,
-                    !share.is_barred);
+bool Subscriptions::keeps_queue_of_sender(const SessionSlot& slot, mqtt::TopicFilter filter) const {
+  return SharedSubscriptions::is_keeper(slot) && filter.is_shared() && !filter.has_wildcard() &&
+         policy_->authorize(slot.session.subject(),
+                            access::Request::to_publish(mqtt::Qos::kAtLeastOnce, false),
+                            mqtt::TopicName::from_checked(filter.pattern()));
+}
+
+// A refusal stops all publishers of the topics. So without the operator's word, only a user who
+// could flood the topic anyway may ask for it.
+records::WhenFull Subscriptions::choose_when_full(SessionSlot& slot, mqtt::TopicFilter filter) {
+  using records::WhenFull;
+  if (link_->is_clustered() && !settings_->shards.has_versions) {
+    return WhenFull::kUnsaid;  // The cluster is below feature level 4.
+  }
+  WhenFull choice = group_rule_of(filter.text(), settings_->group_rules).when_full;
+  if (choice == WhenFull::kUnsaid && slot.connection->is_local &&
+      keeps_queue_of_sender(slot, filter)) {
+    choice = WhenFull::kRefuse;
+  }
+  const std::uint16_t number = slot.session.shares.number_of(filter.text());
+  slot.session.shares.at(number).when_full = static_cast<std::uint8_t>(choice);
+  if (!link_->is_clustered()) {
+    shared_->choose(slot, number, choice);
+  }
+  return choice;
+}
+
+void Subscriptions::subscribe_again(SessionSlot& slot, mqtt::TopicFilter filter,
+                                    const session::Share& share) {
   if (!slot.is_durable() || share.qos == mqtt::Qos::kAtMostOnce) {
     return;
   }
@@ -328,16 +360,23 @@ void Subscriptions::tell_barred(SessionSlot& slot, mqtt::TopicFilter filter,
        .identifier = share.identifier,
        .group = records::GroupPlace{group, records::shard_of(group, settings_->shards.count),
                                     settings_->share_strategy},
-       .is_barred = share.is_barred}};
+       .is_barred = share.is_barred,
+       .when_full = records::to_when_full(share.when_full)}};
+  if (!link_->is_clustered()) {
+    one.options.group.reset();
+    one.options.is_barred = false;
+  }
   link_->send_deferred(*slot.in_shard);
   // If the shard refuses the request, the client is disconnected and has to reconnect.
   link_->request(slot.in_shard->shard, records::Subscribe{slot.in_shard->by, {std::move(one)}},
                  {ShardWaiter::Kind::kSession, slot.in_shard->connection.value()});
 }
 
-void Subscriptions::was_barred(SessionSlot& slot, mqtt::TopicFilter filter) {
+void Subscriptions::resume_shared(SessionSlot& slot, mqtt::TopicFilter filter,
+                                  const records::SubscriptionRecord& stored) {
   session::Share& share = slot.session.shares.at(slot.session.shares.number_of(filter.text()));
-  if (!std::exchange(share.is_barred, true)) {
+  share.when_full = static_cast<std::uint8_t>(stored.when_full);
+  if (stored.is_barred && !std::exchange(share.is_barred, true)) {
     link_->tell_nodes(slot.session.key.tenant, filter.text(), mqtt::Qos::kAtMostOnce, false);
   }
 }

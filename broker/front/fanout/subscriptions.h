@@ -52,9 +52,14 @@ class Subscriptions {
   void remove_all(SessionSlot& slot);
   // Checks the session's subscriptions against the access rules again, which may have changed.
   void authorize_again(SessionSlot& slot);
-  // Marks a shared subscription as barred, because the access rules denied the group's messages to
-  // the client on an earlier connection. This happens only in a cluster.
-  void was_barred(SessionSlot& slot, mqtt::TopicFilter filter);
+  // Notes what an earlier connection has stored about a shared subscription: that the access rules
+  // denied the group's messages to the client, which happens only in a cluster, and its choice.
+  void resume_shared(SessionSlot& slot, mqtt::TopicFilter filter,
+                     const records::SubscriptionRecord& stored);
+  // Returns what a connected member asks of its group's full queue, and tells the group's home.
+  records::WhenFull choose_when_full(SessionSlot& slot, mqtt::TopicFilter filter);
+  // Says whether this is the keeper of a queue of one topic, to which its user may publish.
+  [[nodiscard]] bool keeps_queue_of_sender(const SessionSlot& slot, mqtt::TopicFilter filter) const;
 
  private:
   // Notes whether the client may see all topics, so that messages from its shard need no check.
@@ -71,8 +76,8 @@ class Subscriptions {
   void take_out_shared(SessionSlot& slot, mqtt::TopicFilter filter, std::uint16_t share);
   void tell_routes(SessionSlot& slot, mqtt::TopicFilter filter, bool add);
   void authorize_shared(SessionSlot& slot, mqtt::TopicFilter filter, std::uint16_t number);
-  // In a cluster, tells the session's shard and the other nodes whether a member is barred.
-  void tell_barred(SessionSlot& slot, mqtt::TopicFilter filter, const session::Share& share);
+  // In a cluster, tells the session's shard of a change that no SUBSCRIBE has made.
+  void subscribe_again(SessionSlot& slot, mqtt::TopicFilter filter, const session::Share& share);
 
   const FrontSettings* settings_;
   const access::Policy* policy_;

@@ -40,8 +40,9 @@ bool LargePublishes::holds_large(Connection& connection, const mqtt::Frame& fram
     waiting_count_->increment();
     return true;
   }
+  records::Destinations to;
   const ByteView payload =
-      has_gone_ahead ? ByteView() : needs_.flow.payload_for_shards(connection, frame, now);
+      has_gone_ahead ? ByteView() : needs_.flow.payload_for_shards(connection, frame, now, to);
   if (payload.size() <= records::kPieceBytesMax) {
     in_progress_.push_back({connection.id, frame.bytes.size(), now, true,
                             needs_.pending_acks.next_number(), packet_id_in(frame)});
@@ -49,7 +50,8 @@ bool LargePublishes::holds_large(Connection& connection, const mqtt::Frame& fram
   }
   const ThreadIndex self = needs_.settings.self;
   const ShardWaiter waiter{ShardWaiter::Kind::kPayload, number_of(self, connection.id).value()};
-  needs_.link.mail().payloads.push_back({self, token_of(waiter), SharedText(as_text(payload))});
+  needs_.link.mail().payloads.push_back(
+      {self, token_of(waiter), SharedText(as_text(payload)), std::move(to)});
   in_progress_.push_back({.connection = connection.id,
                           .bytes = frame.bytes.size(),
                           .since = now,

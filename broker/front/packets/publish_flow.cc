@@ -107,7 +107,7 @@ Acceptance::Question question_of(const SessionSlot& slot, const mqtt::Publish& p
 }
 
 ByteView PublishFlow::payload_for_shards(const Connection& connection, const mqtt::Frame& frame,
-                                         Instant now) const {
+                                         Instant now, records::Destinations& to) const {
   const auto packet = peek_publish(connection, frame, needs_.settings.limits.codec);
   if (!needs_.settings.shards.sends_pieces || !packet) {
     return {};
@@ -120,10 +120,14 @@ ByteView PublishFlow::payload_for_shards(const Connection& connection, const mqt
                               packet->topic) &&
       needs_.acceptance.verdict(question_of(*connection.slot(), *packet, true), now) ==
           Verdict::kAccept;
-  const bool is_stored =
-      is_accepted && (packet->retain || packet->qos == Qos::kExactlyOnce ||
-                      needs_.fanout.goes_to_a_shard(session.key.tenant, packet->topic));
-  return is_stored ? packet->payload : ByteView();
+  if (!is_accepted) {
+    return {};
+  }
+  to = needs_.fanout.keepers_of(session.key.tenant, *packet);
+  if (packet->qos == Qos::kExactlyOnce && connection.slot()->in_shard != nullptr) {
+    to.shards.push_back(connection.slot()->in_shard->shard);
+  }
+  return to.shards.empty() && to.groups.empty() ? ByteView() : packet->payload;
 }
 
 bool PublishFlow::stamp(const SessionSlot& slot, mqtt::Publish& publish) {

@@ -31,9 +31,9 @@ class PublishFlow {
 
   void receive(Connection& connection, const mqtt::Frame& frame, Instant now);
   // Returns the payload of a PUBLISH at QoS 1 or 2 if the other nodes would get it in pieces, and
-  // otherwise nothing. This has no effect, so `receive` may still refuse the packet.
+  // otherwise nothing. `to` gets its destinations. `receive` may still refuse the packet.
   [[nodiscard]] ByteView payload_for_shards(const Connection& connection, const mqtt::Frame& frame,
-                                            Instant now) const;
+                                            Instant now, records::Destinations& to) const;
 
  private:
   // Tells watches and Stages about an accepted publish. Returns true if it is timed.

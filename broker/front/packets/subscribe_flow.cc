@@ -42,15 +42,6 @@ bool needs_all_topics(const SessionSlot& slot, const mqtt::FilterRequest& reques
   return request.options.qos != mqtt::Qos::kAtMostOnce && slot.connection->queue_refuses;
 }
 
-// A keeper gets no messages, so the right to publish is enough for the queue of one topic.
-bool keeps_queue_of_sender(const SessionSlot& slot, mqtt::TopicFilter filter,
-                           const access::Policy& policy) {
-  return SharedSubscriptions::is_keeper(slot) && filter.is_shared() && !filter.has_wildcard() &&
-         policy.authorize(slot.session.subject(),
-                          access::Request::to_publish(mqtt::Qos::kAtLeastOnce, false),
-                          mqtt::TopicName::from_checked(filter.pattern()));
-}
-
 }  // namespace
 
 void SubscribeFlow::subscribe(Connection& connection, const mqtt::Frame& frame) {
@@ -117,7 +108,8 @@ mqtt::ReasonCode SubscribeFlow::subscribe_one(SessionSlot& slot, const mqtt::Fil
   const bool may_read = allowed != access::FilterAccess::kNone && !is_too_wide &&
                         needs_.policy.admits(slot.session.subject(), request.filter,
                                              request.options.qos, subscribed.budget);
-  if (!may_read && !keeps_queue_of_sender(slot, request.filter, needs_.policy)) {
+  // A keeper gets no messages, so the right to publish is enough for the queue of one topic.
+  if (!may_read && !needs_.subscriptions.keeps_queue_of_sender(slot, request.filter)) {
     needs_.probe.denied(DeniedAction::kSubscribe);
     return subscribed.budget.is_spent() ? ReasonCode::kQuotaExceeded : ReasonCode::kNotAuthorized;
   }
@@ -204,18 +196,25 @@ bool SubscribeFlow::end(SessionSlot& slot, mqtt::TopicFilter filter) {
   return existed;
 }
 
-void SubscribeFlow::note_group(const SessionSlot& slot, const mqtt::FilterRequest& request,
+void SubscribeFlow::note_group(SessionSlot& slot, const mqtt::FilterRequest& request,
                                Subscribed& subscribed) const {
   if (!request.filter.is_shared()) {
     return;
   }
   const std::uint64_t group =
       SharedSubscriptions::group_of(slot.session.key.tenant, request.filter, needs_.settings);
+  records::SubscriptionRecord& options = subscribed.to_commit.back().options;
+  options.when_full = needs_.subscriptions.choose_when_full(slot, request.filter);
   if (needs_.link.is_clustered()) {
-    subscribed.to_commit.back().options.group = {records::GroupId(group),
-                                                 GroupStorage::shard_of(group, needs_.settings),
-                                                 needs_.settings.share_strategy};
-    subscribed.to_commit.back().options.is_barred = SharedSubscriptions::is_keeper(slot);
+    // A newcomer joins all parts that may have a backlog.
+    const std::uint8_t wanted =
+        needs_.settings.shards.has_versions
+            ? group_rule_of(request.filter.text(), needs_.settings.group_rules).parts
+            : 1;
+    options.group = {records::GroupId(group), GroupStorage::shard_of(group, needs_.settings),
+                     needs_.settings.share_strategy,
+                     std::max(wanted, needs_.routes.parts_of(group))};
+    options.is_barred = SharedSubscriptions::is_keeper(slot);
   } else if (request.options.qos != mqtt::Qos::kAtMostOnce) {
     subscribed.reply.stored_groups.push_back(group);
   }

@@ -25,6 +25,7 @@ class SubscribeFlow {
     FrontProbe& probe;
     const Log& log;
     Throttle& throttle;
+    const routing::RouteTable& routes;
   };
   explicit SubscribeFlow(const Needs& needs) : needs_(needs) {}
 
@@ -51,7 +52,7 @@ class SubscribeFlow {
   // Ends a subscription in this front. Returns true if it existed.
   bool end(SessionSlot& slot, mqtt::TopicFilter filter);
   // Notes where a shared group's messages are stored when a session in a shard joins the group.
-  void note_group(const SessionSlot& slot, const mqtt::FilterRequest& request,
+  void note_group(SessionSlot& slot, const mqtt::FilterRequest& request,
                   Subscribed& subscribed) const;
   // Notes the filter for the client event that goes out with the reply.
   void announce(const mqtt::FilterRequest& request, SubscribeReply& reply) const;

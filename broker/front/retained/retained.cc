@@ -19,7 +19,13 @@ Retained::Retained(const FrontSettings& settings, SessionTable& sessions, Delive
 
 Retained::Progress Retained::advance_here(std::uint64_t number, Read& read, SessionSlot& slot,
                                           Instant now) {
-  const bool more = home_->read_slice(read.tenant, read.filter, now, read.after);
+  std::string after = read.after;
+  const bool more = home_->read_slice(read.tenant, read.filter, now, after);
+  if (home_->slice_has_stubs() && !planted(Mutant::kSendsStubs)) {
+    read.is_by_mail = true;
+    return advance_there(number, read, slot, now);
+  }
+  read.after = std::move(after);
   const std::vector<mqtt::MessageRef>& messages = home_->slice();
   for (std::size_t i = 0; i < messages.size(); ++i) {
     if (!has_room(slot) || is_slice_full(slot)) {
@@ -45,11 +51,14 @@ Retained::Progress Retained::advance_there(std::uint64_t number, Read& read, Ses
       return Progress::kDone;
     }
     read.asked = true;
-    mailroom_->control(ThreadIndex(read.home), RetainedQuery{.query = number,
-                                                             .from = settings_->self,
-                                                             .tenant = read.tenant,
-                                                             .filter = read.filter,
-                                                             .after = read.after});
+    mailroom_->control(ThreadIndex(read.home),
+                       RetainedQuery{.query = number,
+                                     .from = settings_->self,
+                                     .tenant = read.tenant,
+                                     .filter = read.filter,
+                                     .after = read.after,
+                                     .skipped = read.is_partial ? records::down_in(read.versions)
+                                                                : std::vector<ShardId>()});
     return Progress::kWaiting;
   }
   RecordWalk walk(ByteView(read.records).subspan(read.records_used));

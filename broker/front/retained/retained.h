@@ -114,6 +114,7 @@ class Retained {
     std::string after;            // Topic after which that home's next slice begins.
     bool asked = false;           // A query is under way.
     bool ended = false;           // This home has no more messages.
+    bool is_by_mail = false;      // The home is this front, but has to fetch payloads.
     Bytes records;                // Messages from another home; unsent from `records_used` on.
     std::size_t records_used = 0;
     // For a session in a shard: the messages of `home` up to this topic are sent or in for_shard_.

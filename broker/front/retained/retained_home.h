@@ -10,15 +10,17 @@
 
 #include "broker/front/common/probe.h"
 #include "broker/front/delivery/mailroom.h"
+#include "broker/front/retained/stub_reads.h"
 #include "broker/front/shards/shard_link.h"
 #include "broker/front/state/connect_packet.h"
+#include "broker/records/message_record.h"
 #include "broker/routing/retained/retained_store.h"
 
 namespace godwit::front {
 
 class RetainedHome {
  public:
-  RetainedHome(const FrontSettings& settings, Mailroom& mailroom, const ShardLink& link,
+  RetainedHome(const FrontSettings& settings, Mailroom& mailroom, ShardLink& link,
                FrontProbe& probe);
 
   // Returns true if the fronts store this retained message when they publish it. Otherwise its
@@ -49,21 +51,42 @@ class RetainedHome {
   // Stores, replaces or removes a retained message whose home is this front. Never refuses: the
   // limits were checked before the message was accepted (retained/retained_quota.h).
   void set(TenantId tenant, const mqtt::Publish& publish, Instant received);
-  // Works like `set`, but does not remove expired messages, so it loads many messages faster.
-  void load(TenantId tenant, const mqtt::Publish& publish, Instant received);
+  // These take the record that a shard has, which may be a stub: as it is stored, and at the start.
+  void hear(const records::MessageRecord& record, std::chrono::milliseconds age, Instant now);
+  void load(const records::MessageRecord& record, std::chrono::milliseconds age, Instant now);
 
   // Reads the next slice of the filter into `slice()`, and may remove expired messages. Returns
-  // true if more may follow.
+  // true if more may follow. The slice may have stubs.
   [[nodiscard]] bool read_slice(TenantId tenant, std::string_view filter, Instant now,
                                 std::string& after);
+  [[nodiscard]] bool slice_has_stubs() const;
+  [[nodiscard]] std::size_t payload_size(TenantId tenant, const mqtt::Message& message) const;
+  // Works like `read_slice`, without stubs. Returns nothing while payloads are on their way; the
+  // caller then repeats the call with the same `ticket`, which begins as 0.
+  [[nodiscard]] std::optional<bool> read_for_operator(std::string_view filter, Instant now,
+                                                      std::string& after, std::uint64_t& ticket);
   [[nodiscard]] const std::vector<mqtt::MessageRef>& slice() const { return messages_; }
   // Works like RetainedStore::read_levels.
   [[nodiscard]] std::optional<routing::RetainedLevels> read_levels(const routing::LevelsRead& read,
                                                                    Instant now);
-  // Sends another front the next slice for one of its reads.
+  // Sends a front the next slice for one of its reads.
   void answer(const RetainedQuery& query, Instant now);
+  void take(const records::RetainedFound& found, Instant now) { stub_reads_.take(found, now); }
+  // Sends the slices that have waited for payloads.
+  void tick(Instant now) {
+    if (now >= next_deadline()) {
+      send_ended(now);
+    }
+  }
+  [[nodiscard]] Instant next_deadline() const { return stub_reads_.next_deadline(); }
 
  private:
+  void keep(TenantId tenant, const mqtt::Publish& publish, Instant received, bool is_on_disk,
+            routing::PayloadPrint stub = {});
+  void note_change();
+  [[nodiscard]] StubReads::Slice gather(const RetainedQuery& query, Instant now);
+  void send(const StubReads::Slice& slice, Instant now);
+  void send_ended(Instant now);
   [[nodiscard]] bool has_few_bytes() const;
 
   const FrontSettings* settings_;
@@ -72,6 +95,8 @@ class RetainedHome {
   FrontProbe* probe_;
   routing::RetainedStore store_;
   std::vector<mqtt::MessageRef> messages_;
+  StubReads stub_reads_;
+  std::map<std::uint64_t, std::optional<StubReads::Slice>> for_operators_;  // By ticket.
 };
 
 }  // namespace godwit::front

@@ -303,7 +303,7 @@ Retained::Progress Retained::advance(std::uint64_t number, Read& read, SessionSl
   if (slot.retained_reads->seen_live.size() > kSeenLiveMax) {
     return Progress::kDone;
   }
-  const bool here = read.home == settings_->self.value();
+  const bool here = read.home == settings_->self.value() && !read.is_by_mail;
   const Progress progress =
       here ? advance_here(number, read, slot, now) : advance_there(number, read, slot, now);
   if (slot.is_durable()) {
@@ -315,6 +315,7 @@ Retained::Progress Retained::advance(std::uint64_t number, Read& read, SessionSl
   read.after.clear();
   read.read_to.clear();
   read.ended = false;
+  read.is_by_mail = false;
   if (++read.home < read.homes_end) {
     return Progress::kMore;
   }

@@ -45,7 +45,7 @@ struct ShardWaiter {
     kDrain,           // A committed SUBSCRIBE that waits for the messages on the direct way.
     kDeferred,        // A connection with a deferred request, by connection number.
     kAfterDrain,      // The oldest function that ShardLink::after_drain has got.
-    kQueuedQos0,      // A publish at QoS 0 for queues, by its bytes (fanout/qos0_queues.h).
+    kQueuedQos0,      // A publish at QoS 0 for queues, by key and bytes (fanout/qos0_queues.h).
   };
   Kind kind = Kind::kNobody;
   std::uint64_t number = 0;  // At most 56 bits.

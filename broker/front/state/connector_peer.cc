@@ -44,7 +44,8 @@ void take_connector_terms(const mqtt::Connect& packet, PendingConnect& pending) 
                        .bytes_max = term(mqtt::kQueueBytesTerm),
                        .refuses = term(mqtt::kRefusesTerm) != 0,
                        .dead_letters = packet.client_id != mqtt::kDeadLetterSession,
-                       .queues_qos0 = term(mqtt::kQueuesQos0Term) != 0};
+                       .queues_qos0 = term(mqtt::kQueuesQos0Term) != 0,
+                       .part = mqtt::Part::from_number(term(mqtt::kPartTerm))};
   pending.queues_retained = term(mqtt::kQueuesRetainedTerm) != 0;
 }
 

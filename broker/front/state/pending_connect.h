@@ -48,7 +48,8 @@ struct PendingConnect {
   std::optional<QueueLimits> own_queue;  // It replaces the queue rules.
   bool takes_nothing = false;            // All messages stay in the queue.
   bool queues_retained = false;          // The queue takes the messages of QoS 0 that have RETAIN.
-  std::vector<std::string> stored_filters;  // With `own_queue`, those of the resumed session.
+  // A connector is told these filters of its resumed session, and a gateway whether there are any.
+  std::vector<std::string> stored_filters;
   // The method of enhanced authentication (section 4.12); empty if the CONNECT named none.
   std::string authentication_method;
   Bytes authentication_data;  // Data to send in the CONNACK.

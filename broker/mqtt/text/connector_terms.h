@@ -17,6 +17,7 @@ inline constexpr std::string_view kRefusesTerm = "refuses";
 inline constexpr std::string_view kTakesTerm = "takes";
 inline constexpr std::string_view kQueuesQos0Term = "qos0";
 inline constexpr std::string_view kQueuesRetainedTerm = "retained";
+inline constexpr std::string_view kPartTerm = "part";
 // CONNACK has this for each subscription of the session.
 inline constexpr std::string_view kFilterTerm = "filter";
 

@@ -1,5 +1,8 @@
 #include "broker/node/connectors/connectors.h"
 
+#include <fmt/format.h>
+
+#include <charconv>
 #include <utility>
 
 #include "broker/config/connectors.h"
@@ -20,11 +23,40 @@ void fit_to_level(Planned& planned, const Survey& survey) {
   // A changed task begins anew, so a rise of the level changes only those that can filter.
   planned.task->counts_filtered =
       survey.has_qos0_queues && !connector::option_of_level_4(its).empty();
-  if (!survey.has_qos0_queues && (its.queue_qos0 || its.copy_retained)) {
+  if (!survey.has_qos0_queues && its.parts > 1) {
+    planned.problem = "parts: " + describe_lack(membership::Feature::kParts);
+    planned.task.reset();
+  } else if (!survey.has_qos0_queues && (its.queue_qos0 || its.copy_retained)) {
     planned.problem = (its.queue_qos0 ? "queue_qos0: " : "copy_retained: ") +
                       describe_lack(membership::Feature::kQueuedQos0);
     planned.task.reset();
   }
+}
+
+void fit_to_part(ConnectorSlot::Facts& facts, std::string_view client_id) {
+  if (!facts.planned->task) {
+    return;
+  }
+  connector::Definition& its = facts.planned->task->definition;
+  facts.defined_parts = its.parts;
+  if (facts.is_owner && !facts.queue && facts.part.index == 0) {
+    facts.part.count = its.parts;
+  }
+  // Each part would take the same messages in, or the same session at the remote broker.
+  if (!facts.part.is_whole() && (its.kind == connector::Kind::kMqtt || !its.in.empty())) {
+    facts.planned->problem = "the queue is in parts, which is not for a bridge or with `in`";
+    facts.planned->task.reset();
+    return;
+  }
+  // The routes may still show the parts of a former connector of this name.
+  if (facts.is_owner && !facts.queue && facts.part.count != its.parts) {
+    facts.planned->problem =
+        fmt::format("parts: this part begins only while the definition says {}", facts.part.count);
+    facts.planned->task.reset();
+    return;
+  }
+  const std::string suffix(client_id.substr(connector::whole_of(client_id).size()));
+  its = connector::part_of(std::move(its), facts.part, suffix);
 }
 
 }  // namespace
@@ -81,12 +113,13 @@ void Connectors::look() {
   for (auto& [name, slot] : slots_) {
     slot.before_survey();
   }
-  std::vector<std::string> names;
+  PartIds known = ids_;
   for (const auto& [name, planned] : plan_) {
-    names.push_back(name);
+    known.try_emplace(name, std::string(mqtt::kConnectorPrefix) + name);
   }
-  needs_.shards.post([this, names](shard_server::ShardServer& server) {
-    needs_.service.post([this, survey = take_survey(server, names)] { follow(survey); });
+  needs_.shards.post([this, known](shard_server::ShardServer& server) {
+    needs_.service.post(
+        [this, survey = take_survey(server, *shards_.routes, known)] { follow(survey); });
   });
 }
 
@@ -104,7 +137,7 @@ void Connectors::look_at_letters() {
   if (const auto flow = letter_topics_.flow(needs_.clock.now());
       std::exchange(letter_flow_, flow) != flow) {
     needs_.access.when_in_force([this, flow] {
-      needs_.shards.post([flow](auto& server) { server.set_letter_flow(flow); });
+      needs_.shards.post([flow](auto& server) { server.proposer().set_letter_flow(flow); });
     });
   }
   if (step) {
@@ -125,28 +158,61 @@ void Connectors::follow(const Survey& survey) {
   }
   has_letters_ = survey.has_letters;
   for (const auto& [name, planned] : plan_) {
-    slots_.try_emplace(name, name, surroundings_);
+    // The first part fixes the number, so no other begins before it exists.
+    const auto stored = survey.parts.find(name);
+    for (std::uint8_t index = 0; index < (stored == survey.parts.end() ? 1 : stored->second);
+         ++index) {
+      add_slot(name, index);
+    }
   }
   for (const auto& [name, queue] : survey.queues) {
-    slots_.try_emplace(name, name, surroundings_);
+    add_slot(connector::whole_of(name), queue.part.index);
   }
   for (auto& [name, slot] : slots_) {
     slot.follow(facts_of(name, survey), [this] { needs_.service.post([this] { look(); }); });
   }
   std::erase_if(slots_, [](const auto& named) { return named.second.is_unused(); });
+  std::erase_if(ids_, [this](const auto& named) { return !slots_.contains(named.first); });
+}
+
+void Connectors::add_slot(std::string_view connector, std::uint8_t index) {
+  const std::string name = connector::name_of_part(connector, index);
+  if (slots_.try_emplace(name, name, surroundings_).second) {
+    const auto place_of = [this](std::string_view client_id) {
+      return session::hash_of(shards_.placement_key, TenantId(), client_id);
+    };
+    ids_[name] = std::string(mqtt::kConnectorPrefix).append(connector) +
+                 connector::suffix_of_part(connector, index, place_of);
+  }
+}
+
+mqtt::Part Connectors::part_of(std::string_view name, const Survey& survey) const {
+  if (const auto queue = survey.queues.find(name); queue != survey.queues.end()) {
+    return queue->second.part;
+  }
+  const std::string_view whole = connector::whole_of(name);
+  const auto stored = survey.parts.find(whole);
+  mqtt::Part part{.count = stored == survey.parts.end() ? std::uint8_t{1} : stored->second};
+  if (whole != name) {
+    std::from_chars(name.data() + whole.size() + 1, name.data() + name.size(), part.index);
+  }
+  return part;
 }
 
 ConnectorSlot::Facts Connectors::facts_of(const std::string& name, const Survey& survey) const {
-  const std::string client_id = std::string(mqtt::kConnectorPrefix) + name;
+  const std::string& client_id = ids_.at(name);
   const std::uint64_t hash = session::hash_of(shards_.placement_key, TenantId(), client_id);
   ConnectorSlot::Facts facts{
-      .is_owner = survey.led.contains(ShardId(static_cast<std::uint16_t>(hash % shards_.count)))};
+      .is_owner = survey.led.contains(ShardId(static_cast<std::uint16_t>(hash % shards_.count))),
+      .part = part_of(name, survey)};
   if (const auto queue = survey.queues.find(name); queue != survey.queues.end()) {
     facts.queue = queue->second;
   }
-  if (const auto planned = plan_.find(name); planned != plan_.end()) {
+  if (const auto planned = plan_.find(connector::whole_of(name));
+      planned != plan_.end() && facts.part.index < facts.part.count) {
     facts.planned = planned->second;
     fit_to_level(*facts.planned, survey);
+    fit_to_part(facts, client_id);
     if (!survey.has_level) {
       facts.planned->task.reset();
       facts.planned->problem = describe_lack(membership::Feature::kConnectors);

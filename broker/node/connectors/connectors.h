@@ -1,4 +1,5 @@
-// Connectors runs each connector whose session lies in a shard that this node leads.
+// Connectors runs each connector, or part of one, whose session lies in a shard that this node
+// leads.
 //
 //   look ─► the shard server's thread takes a Survey ─► each slot follows it
 //
@@ -59,7 +60,9 @@ class Connectors final : public connector::Control {
   [[nodiscard]] Result<connector::Definition> definition_of(std::string_view name) const;
   void look_at_letters();
   void follow(const Survey& survey);
+  void add_slot(std::string_view connector, std::uint8_t index);
   [[nodiscard]] ConnectorSlot::Facts facts_of(const std::string& name, const Survey& survey) const;
+  [[nodiscard]] mqtt::Part part_of(std::string_view name, const Survey& survey) const;
 
   const Needs needs_;
   const front::ShardSettings shards_;
@@ -76,7 +79,8 @@ class Connectors final : public connector::Control {
   config::Config config_;
   ConnectorPlan plan_;
   bool is_stopped_ = false;
-  std::map<std::string, ConnectorSlot, std::less<>> slots_;
+  std::map<std::string, ConnectorSlot, std::less<>> slots_;  // By the name of the part.
+  PartIds ids_;                                              // It has the same keys.
 };
 
 }  // namespace godwit::node

@@ -1,5 +1,7 @@
 #include "broker/node/connectors/slot.h"
 
+#include <fmt/format.h>
+
 #include <utility>
 
 namespace godwit::node {
@@ -57,7 +59,7 @@ void ConnectorSlot::join() {
 }
 
 connector::Status ConnectorSlot::status() const {
-  connector::Status status{.name = name_, .is_owner = facts_.is_owner};
+  connector::Status status{.name = name_, .is_owner = facts_.is_owner, .parts = facts_.part.count};
   if (const std::optional<Planned>& planned = facts_.planned) {
     status.kind = planned->task ? connector::name_of(planned->task->definition.kind) : "";
     status.source = planned->source;
@@ -86,6 +88,12 @@ connector::Status ConnectorSlot::status() const {
     status.state = facts_.obstacle->empty() ? "starting" : "blocked";
     status.last_error = *facts_.obstacle;
   }
+  if (has_other_parts() && status.state != "blocked" && status.state != "retrying") {
+    status.last_error_milliseconds = os::SystemWallClock().milliseconds_since_1970();
+    status.last_error =
+        fmt::format("parts: the definition says {}, but the queue has {} and keeps them",
+                    facts_.defined_parts, facts_.part.count);
+  }
   return status;
 }
 
@@ -94,7 +102,8 @@ void ConnectorSlot::raise_alarm() {
   if (const connector::Status now = status(); name_ == kLettersName) {
     alarm = now.missing > 0 ? "dead letters are lost, because their queue was full"
                             : facts_.obstacle.value_or("");
-  } else if (!runner_ && task() == nullptr && !is_unused()) {
+  } else if ((!runner_ && task() == nullptr && !is_unused()) ||
+             (has_other_parts() && now.state == "running")) {
     alarm = now.last_error;
   } else if (now.missing > now.missing_qos0) {
     alarm = "messages have left the queue that are neither delivered nor dead letters";

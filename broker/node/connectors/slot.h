@@ -21,6 +21,8 @@ class ConnectorSlot {
     // The connector lacks one of its names. The text says why, and is empty while that is looked
     // up.
     std::optional<std::string> obstacle = {};
+    mqtt::Part part = {};
+    std::uint8_t defined_parts = 1;  // A queue keeps its number, whatever the definition says.
   };
 
   ConnectorSlot(std::string name, const runner::Surroundings& node)
@@ -41,6 +43,9 @@ class ConnectorSlot {
  private:
   // Returns null unless the connector should run here.
   [[nodiscard]] const runner::Task* task() const;
+  [[nodiscard]] bool has_other_parts() const {
+    return task() != nullptr && facts_.part.index == 0 && facts_.defined_parts != facts_.part.count;
+  }
   void raise_alarm();
 
   const std::string name_;

@@ -1,5 +1,6 @@
 #include "broker/node/connectors/survey.h"
 
+#include "broker/connector/session/parts.h"
 #include "broker/mqtt/text/connector_names.h"
 #include "broker/shard/maintenance/directory.h"
 #include "broker/shard_server/server/shard_server.h"
@@ -20,15 +21,32 @@ connector::QueueCounts counts_of(const shard::DurableSession& session, shard::Sh
           .waiting_bytes = session.row.queued_bytes + session.window_bytes,
           .oldest_age_seconds = session::whole_seconds(now - std::min(oldest, now)),
           .filtered = session.row.filtered,
-          .qos0_dropped = session.row.qos0_dropped};
+          .qos0_dropped = session.row.qos0_dropped,
+          .part = session.row.part};
+}
+
+std::uint8_t parts_by_routes(const routing::ProcessRoutes& routes, std::string_view client_id) {
+  for (std::uint8_t count = 2; count <= mqtt::kPartsMax; ++count) {
+    if (routes.has_route(ThreadIndex(0), routing::connectors_with(count),
+                         mqtt::TopicName::from_checked(client_id))) {
+      return count;
+    }
+  }
+  return 1;
 }
 
 }  // namespace
 
-Survey take_survey(shard_server::ShardServer& server, std::span<const std::string> planned) {
+Survey take_survey(shard_server::ShardServer& server, const routing::ProcessRoutes& routes,
+                   const PartIds& known) {
   const shard_server::LocalShards& shards = server.shards();
   Survey survey{.has_level = shards.identity().may_store(membership::Feature::kConnectors),
                 .has_qos0_queues = shards.identity().may_store(membership::Feature::kQueuedQos0)};
+  for (const auto& [name, client_id] : known) {
+    if (survey.has_qos0_queues && connector::whole_of(name) == name) {
+      survey.parts[name] = parts_by_routes(routes, client_id);
+    }
+  }
   for (const shard_server::LocalShard& local : shards) {
     if (!local.leadership) {
       continue;
@@ -36,16 +54,17 @@ Survey take_survey(shard_server::ShardServer& server, std::span<const std::strin
     survey.led.insert(local.id);
     shard::Shard& shard = local.replica->shard();
     survey.has_letters = survey.has_letters || shard.wills().letter_bytes() > 0;
-    for (const std::string& name : planned) {
-      const auto* holder =
-          shard.sessions().find(TenantId(), std::string(mqtt::kConnectorPrefix) + name);
+    for (const auto& [name, client_id] : known) {
+      const auto* holder = shard.sessions().find(TenantId(), client_id);
       if (holder != nullptr && !holder->is_connector()) {
         survey.taken.insert(name);
       }
     }
     for (const shard::DurableSession* session : shard.sessions().connectors()) {
       if (session->is_connector() && session->row.client_id.starts_with(mqtt::kConnectorPrefix)) {
-        survey.queues.emplace(session->row.client_id.substr(mqtt::kConnectorPrefix.size()),
+        const std::string_view name =
+            connector::whole_of(session->row.client_id).substr(mqtt::kConnectorPrefix.size());
+        survey.queues.emplace(connector::name_of_part(name, session->row.part.index),
                               counts_of(*session, shard, local.replica->clock().at(shards.now())));
       }
     }

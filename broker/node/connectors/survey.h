@@ -4,11 +4,11 @@
 #include <functional>
 #include <map>
 #include <set>
-#include <span>
 #include <string>
 
 #include "base/ids.h"
 #include "broker/connector/session/ledger.h"
+#include "broker/routing/process_routes.h"
 
 namespace godwit::shard_server {
 class ShardServer;
@@ -21,12 +21,16 @@ struct Survey {
   bool has_qos0_queues = false;
   bool has_letters = false;  // Dead letters are under way.
   std::set<ShardId> led;
-  std::map<std::string, connector::QueueCounts, std::less<>> queues;  // The key is the name.
-  std::set<std::string> taken;  // A client has the client id of these planned connectors.
+  // These have the names of parts as keys.
+  std::map<std::string, connector::QueueCounts, std::less<>> queues;
+  std::set<std::string> taken;  // A client has the client id of these planned parts.
+  // The queues of these connectors have so many parts, in whichever shards they lie.
+  std::map<std::string, std::uint8_t, std::less<>> parts;
 };
 
-// Thread: the shard server's.
+// `known` has the client ids of parts by their names. Thread: the shard server's.
+using PartIds = std::map<std::string, std::string, std::less<>>;
 [[nodiscard]] Survey take_survey(shard_server::ShardServer& server,
-                                 std::span<const std::string> planned);
+                                 const routing::ProcessRoutes& routes, const PartIds& known);
 
 }  // namespace godwit::node

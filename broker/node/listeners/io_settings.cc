@@ -44,9 +44,8 @@ front::FrontSettings front_settings(const config::Config& config, const HashKey&
       config.mqtt.shared_subscriptions == config::SharedSubscriptions::kLocalFirst;
   settings.retained = config.limits.retained;
   settings.queue_rules = config.queues;
-  for (const config::Stamp& one : config.stamps) {
-    settings.stamps.push_back({one.filter});
-  }
+  settings.group_rules = config.groups;
+  settings.stamps = config.stamps;
   settings.rates = front::RatePlan::make(config.rates, config.flapping);
   settings.rate_ledger = std::make_shared<front::RateLedger>();
   settings.listener_names = config::listener_names(config.listeners);

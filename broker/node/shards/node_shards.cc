@@ -145,7 +145,8 @@ Result<std::unique_ptr<NodeShards>, Problems> NodeShards::load(ShardStore& store
   }
   shards->shard_server_.set_policy(policy);
   if (!shards->has_letter_queue()) {
-    shards->shard_server_.set_letter_flow(records::LetterFlow::kWait);  // See LetterTopics.
+    shards->shard_server_.proposer().set_letter_flow(
+        records::LetterFlow::kWait);  // See LetterTopics.
   }
   if (store.plan().is_alone()) {
     shards->settle();
@@ -246,11 +247,14 @@ front::ShardSettings NodeShards::settings() const {
   front::ShardSettings settings{.count = store_.shard_count(),
                                 .node = store_.node(),
                                 .is_clustered = !store_.plan().is_alone(),
-                                .is_in_memory = is_volatile()};
+                                .is_in_memory = is_volatile_};
   settings.placement_key = store_.placement_key();
   if (settings.is_clustered) {
     settings.record_bytes_max = config::kClusterMessageBytesMax;
   }
+  settings.reads_values = settings.is_clustered
+                              ? identity_.has(membership::Feature::kRetainedOnDisk)
+                              : !settings.is_in_memory;
   settings.space_is_low = &store_.space_word();
   settings.session_bytes = &shard_server_.probe().session_bytes();
   settings.routes = &turn_.routes();
@@ -269,9 +273,16 @@ void NodeShards::introduce(front::Front& front) {
   for_each_group(shard_server_.shards(),
                  [&](TenantId tenant, records::GroupId group) { front.know_group(tenant, group); });
   const Instant now = clock_.now();
+  const bool reads_values = settings().reads_values;
   for (const shard_server::LocalShard& local : shard_server_.shards()) {
     shard::Shard& shard = local.replica->shard();
     const auto read = shard.for_each_retained([&](records::ShardTime time, ByteView record) {
+      if (const auto stub = reads_values && records::ref_in(record)
+                                ? records::stub_of(record, SIZE_MAX)
+                                : std::nullopt) {
+        front.know_retained(*stub, shard.time() - time, now);
+        return;
+      }
       const auto whole = shard_server::whole_record(store_.rows(), as_text(record));
       if (!whole) {
         fail_with(whole.error().text);
@@ -284,8 +295,9 @@ void NodeShards::introduce(front::Front& front) {
   }
 }
 
-std::size_t NodeShards::retained_bytes() {
+std::size_t NodeShards::retained_bytes(std::size_t cache_bytes) {
   std::size_t bytes = 0;
+  std::size_t payloads = 0;  // These may leave the memory.
   std::size_t held = 0;
   for (const shard_server::LocalShard& local : shard_server_.shards()) {
     ++held;
@@ -295,6 +307,10 @@ std::size_t NodeShards::retained_bytes() {
           if (const auto message = records::take_record(reader);
               !message || message->tenant != kOwnTenant) {
             bytes += sizeof(mqtt::Message) + records::whole_size(record);
+            const auto ref = records::ref_in(record);
+            const std::size_t size =
+                ref ? ref->size : message.value_or(records::MessageRecord()).payload.size();
+            payloads += size >= routing::kStubbedBytesMin ? size : 0;
           }
         });
     if (!read) {
@@ -302,7 +318,11 @@ std::size_t NodeShards::retained_bytes() {
     }
   }
   // The fronts also get those of the shards without a replica here, which have about as many.
-  return bytes * store_.shard_count() / std::max<std::size_t>(held, 1);
+  const auto of_all = [&](std::size_t some) {
+    return some * store_.shard_count() / std::max<std::size_t>(held, 1);
+  };
+  return of_all(bytes - payloads) +
+         std::min(of_all(payloads), settings().reads_values ? cache_bytes : SIZE_MAX);
 }
 
 Result<void, Problems> NodeShards::listen(const config::ClusterConfig& config,
@@ -354,6 +374,7 @@ std::vector<const MetricSheet*> NodeShards::sheets() const {
 }
 
 void NodeShards::stop() {
+  row_reader_.reset();
   lent_turns_.reset();
   if (peers_ != nullptr) {
     peers_->stop();

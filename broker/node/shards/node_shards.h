@@ -35,6 +35,7 @@
 #include "broker/node/shards/workers/mail_budget.h"
 #include "broker/node/store/commit_thread.h"
 #include "broker/node/store/node_store.h"
+#include "broker/node/store/row_reader.h"
 #include "broker/shard_server/shard_turn.h"
 
 namespace godwit::node {
@@ -63,7 +64,7 @@ class NodeShards final : private CommitReceiver,
   // before the front has clients.
   void introduce(front::Front& front);
   // Estimates the memory of the retained messages by reading them all, before any thread starts.
-  [[nodiscard]] std::size_t retained_bytes();
+  [[nodiscard]] std::size_t retained_bytes(std::size_t cache_bytes);
 
   // Listens for the other nodes of a cluster, which are heard from `start` on. The error lists
   // all problems.
@@ -119,10 +120,6 @@ class NodeShards final : private CommitReceiver,
   [[nodiscard]] Result<void, Problems> add_shards(const os::CgroupLimits& cgroup);
   [[nodiscard]] Result<void, Problems> start_member(const std::vector<FoundReplica>& shards);
   void start_edge();
-  // Returns whether sessions end with this process. Those of an edge node are on other disks.
-  [[nodiscard]] bool is_volatile() const {
-    return store_.on_disk() == nullptr && !identity_.is_edge;
-  }
   // Runs the shard server of a standalone node until every shard has its leader here, has attached
   // this process, and has taken the messages that other shards had for it. Before that, clients
   // would be refused.
@@ -135,6 +132,7 @@ class NodeShards final : private CommitReceiver,
   void hear(std::vector<transport::PeerEvent> events) override;
   // These implement TurnOutput, in node/shards/shard_ports.cc.
   void write(std::vector<replica::CommitWork> work) override;
+  void read(RowReader::Reads reads) override;
   void send(shard_server::ToPeers to_peers) override;
   void answer(ThreadIndex front, std::vector<records::Answer>& answers) override;
   // Acts on the record that this node has stored. It ends the process of a replaced node.
@@ -150,6 +148,8 @@ class NodeShards final : private CommitReceiver,
   MetricSheet metrics_;
   raft::Probe raft_probe_{metrics_};
   const shard_server::ServerIdentity identity_;
+  // Sessions end with this process. Those of an edge node are on other disks.
+  const bool is_volatile_ = store_.on_disk() == nullptr && !identity_.is_edge;
   shard_server::ShardServer shard_server_;
   shard_server::ShardTurn turn_;
   std::vector<records::Answer>* first_answers_ = nullptr;  // Front 0's buffer during a turn.
@@ -171,6 +171,7 @@ class NodeShards final : private CommitReceiver,
   shard_server::StoredProgress at_start_;
   bool is_leaving_ = false;           // Only the shard server's thread uses it.
   std::unique_ptr<NodePeers> peers_;  // Null if this node is alone.
+  std::optional<RowReader> row_reader_;
 };
 
 // Marks the store with a feature level, or ends the process.

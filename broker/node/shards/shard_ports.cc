@@ -2,10 +2,10 @@
 // thread calls it directly; the other fronts send mail.
 #include <algorithm>
 #include <cstdlib>
-#include <ctime>
 #include <iterator>
 #include <utility>
 
+#include "base/os/clocks.h"
 #include "base/os/exit_code.h"
 #include "broker/node/shards/node_shards.h"
 #include "broker/node/store/node_store.h"
@@ -24,12 +24,6 @@ membership::Contact contact_after(std::optional<peer::Refusal> refusal) {
 Metric& add_dropped_mail(MetricSheet& sheet) {
   return sheet.add({MetricKind::kCounter, "godwit_messages_dropped_total",
                     "Messages not delivered to a matching subscriber.", "reason", "node_full"});
-}
-
-std::int64_t cpu_nanoseconds_of_thread() {
-  timespec time{};
-  clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
-  return time.tv_sec * std::nano::den + time.tv_nsec;
 }
 
 }  // namespace
@@ -79,7 +73,7 @@ class NodeShards::Here final : public front::ShardPort {
     }
     shards_.shard_server_.leave();
     shards_.is_leaving_ = true;
-    if (!shards_.is_volatile()) {
+    if (!shards_.is_volatile_) {
       return {};
     }
     return waiting_wills(shards_.shard_server_.shards());
@@ -117,12 +111,12 @@ class NodeShards::Here final : public front::ShardPort {
     if (may_have_input_ ? !shards_.lent_turns_->take_back(now) : !has_work(mail, now)) {
       return;
     }
-    const std::int64_t before = cpu_nanoseconds_of_thread();
+    const std::int64_t before = os::thread_time().count();
     if (may_have_input_ || begin_turn(mail, now)) {
       turn_.end();
       after_turn(now);
     }
-    cpu_time_.add(cpu_nanoseconds_of_thread() - before);
+    cpu_time_.add(os::thread_time().count() - before);
   }
 
   [[nodiscard]] bool has_work(const records::ShardMail& mail, Instant now) {
@@ -320,6 +314,17 @@ class NodeShards::Here final : public front::ShardPort {
   std::size_t said_goodbye_ = 0;  // Number of other fronts that have sent Goodbye.
   std::vector<InboxItem> items_;  // Reused from turn to turn.
 };
+
+void NodeShards::read(RowReader::Reads reads) {
+  if (!row_reader_) {
+    row_reader_.emplace(store_.rows(), [this](RowReader::Reads done) {
+      post([all = std::move(done)](auto& server) mutable {
+        server.values().finish(std::move(all));
+      });
+    });
+  }
+  row_reader_->post(std::move(reads));
+}
 
 void NodeShards::write(std::vector<replica::CommitWork> work) {
   if (const std::uint32_t level = shard_server_.members().level_to_mark(); level != 0) {

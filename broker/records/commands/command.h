@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "broker/access/grant.h"
+#include "broker/mqtt/text/part.h"
 #include "broker/mqtt/types/share_strategy.h"
 #include "broker/mqtt/types/types.h"
 #include "broker/records/commands/cutoff.h"
@@ -48,6 +49,7 @@ struct QueueChoices {
   bool dead_letters = false;
   bool takes_nothing = false;
   QueuedQos0 qos0 = QueuedQos0::kNone;  // It needs feature level 4.
+  mqtt::Part part = {};  // It needs that level too, and counts only for a new session.
   friend bool operator==(const QueueChoices&, const QueueChoices&) = default;
 };
 
@@ -121,6 +123,7 @@ struct GroupPlace {
   GroupId id;
   ShardId shard;
   mqtt::ShareStrategy strategy = mqtt::ShareStrategy::kRoundRobin;
+  std::uint8_t parts = 1;  // The member is in so many parts of the group. `shard` has the first.
   friend bool operator==(const GroupPlace&, const GroupPlace&) = default;
 };
 
@@ -147,6 +150,7 @@ struct SubscriptionRecord {
   // The subscription is shared and its client is no longer allowed to see some of its topics, so
   // the group skips this member.
   bool is_barred = false;
+  WhenFull when_full = WhenFull::kUnsaid;  // The member asks this of the queue of its group.
   friend bool operator==(const SubscriptionRecord&, const SubscriptionRecord&) = default;
 };
 

@@ -51,25 +51,26 @@ class CommandReader {
     return attach;
   }
   Command read(pb::Open& from) {
-    Open open{.tenant = TenantId(from.tenant()),
-              .client_id = std::move(*from.mutable_client_id()),
-              .user_name = std::move(*from.mutable_user_name()),
-              .client_hash = from.client_hash(),
-              .attachment = Attachment(from.attachment()),
-              .connection = ConnectionNumber(from.connection()),
-              .clean_start = from.clean_start(),
-              .expiry_interval_seconds = from.expiry_interval_seconds(),
-              .receive_maximum = fields_.receive_maximum(from.receive_maximum()),
-              .queue_messages_max = from.queue_messages_max(),
-              .queue_bytes_max = from.queue_bytes_max(),
-              .number = from.number(),
-              .registered = Epoch(from.registered()),
-              .is_name_ignored = from.is_name_ignored(),
-              .namesake_until = Epoch(from.namesake_until()),
-              .choices = {from.is_counted(), from.refuses(), from.dead_letters(),
-                          from.takes_nothing(), to_queued_qos0(from.queued_qos0())},
-              .login = login_in(from),
-              .yields_after = Epoch(from.yields_after())};
+    Open open{
+        .tenant = TenantId(from.tenant()),
+        .client_id = std::move(*from.mutable_client_id()),
+        .user_name = std::move(*from.mutable_user_name()),
+        .client_hash = from.client_hash(),
+        .attachment = Attachment(from.attachment()),
+        .connection = ConnectionNumber(from.connection()),
+        .clean_start = from.clean_start(),
+        .expiry_interval_seconds = from.expiry_interval_seconds(),
+        .receive_maximum = fields_.receive_maximum(from.receive_maximum()),
+        .queue_messages_max = from.queue_messages_max(),
+        .queue_bytes_max = from.queue_bytes_max(),
+        .number = from.number(),
+        .registered = Epoch(from.registered()),
+        .is_name_ignored = from.is_name_ignored(),
+        .namesake_until = Epoch(from.namesake_until()),
+        .choices = {from.is_counted(), from.refuses(), from.dead_letters(), from.takes_nothing(),
+                    to_queued_qos0(from.queued_qos0()), mqtt::Part::from_number(from.part())},
+        .login = login_in(from),
+        .yields_after = Epoch(from.yields_after())};
     if (from.has_will()) {
       open.will = will(*from.mutable_will());
     }
@@ -209,8 +210,10 @@ class CommandReader {
 
 GroupPlace read(FieldReader& fields, const pb::GroupPlace& from) {
   fields.expect(from.strategy() <= static_cast<std::uint32_t>(mqtt::kShareStrategyLast));
+  fields.expect(from.further_parts() < mqtt::kPartsMax);
   return {GroupId(from.id()), fields.narrow<ShardId>(from.shard()),
-          static_cast<mqtt::ShareStrategy>(from.strategy())};
+          static_cast<mqtt::ShareStrategy>(from.strategy()),
+          static_cast<std::uint8_t>(from.further_parts() + 1)};
 }
 
 Cutoff read(FieldReader& fields, const pb::Cutoff& from) {
@@ -235,7 +238,8 @@ Subscribe::One read(FieldReader& fields, pb::Subscription& from) {
            .retained_since = {},
            .group = from.has_group() ? std::optional(read(fields, from.group())) : std::nullopt,
            .retained_read = read_each(fields, *from.mutable_retained_read()),
-           .is_barred = from.is_barred()}};
+           .is_barred = from.is_barred(),
+           .when_full = to_when_full(from.when_full())}};
 }
 
 PublishBatch read(FieldReader& fields, pb::PublishBatch& from) {

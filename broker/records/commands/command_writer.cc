@@ -83,6 +83,7 @@ class Writer {
     to.set_dead_letters(open.choices.dead_letters);
     to.set_takes_nothing(open.choices.takes_nothing);
     to.set_queued_qos0(static_cast<std::uint32_t>(open.choices.qos0));
+    to.set_part(open.choices.part.number());
     write_login(to, open.login);
     to.set_yields_after(open.yields_after.value());
   }
@@ -237,6 +238,7 @@ void write(pb::GroupPlace& to, const GroupPlace& group) {
   to.set_id(group.id.value());
   to.set_shard(group.shard.value());
   to.set_strategy(static_cast<std::uint32_t>(group.strategy));
+  to.set_further_parts(group.parts - 1U);
 }
 
 void write(pb::Cutoff& to, const Cutoff& cutoff) {
@@ -266,6 +268,7 @@ void write(pb::Subscription& to, Subscribe::One& one) {
   to.set_retained_pending(one.options.retained_pending);
   write_each(*to.mutable_retained_read(), one.options.retained_read);
   to.set_is_barred(one.options.is_barred);
+  to.set_when_full(static_cast<std::uint32_t>(one.options.when_full));
 }
 
 void write(pb::PublishBatch& to, PublishBatch& batch) {

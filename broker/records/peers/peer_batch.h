@@ -194,6 +194,7 @@ struct PeerBatch {
   std::vector<Revocation> revocations;
   std::vector<GroupQuery> group_queries;
   std::vector<GroupHint> group_hints;
+  std::vector<RetainedAsk> retained_asks;
   // An edge node has closed its last client, and uses no lease again. A storage node sends it back.
   bool is_farewell = false;
 
@@ -221,7 +222,7 @@ struct PeerBatch {
            leaders.empty() && outline_requests.empty() && outline_pieces.empty() &&
            witness_query.number == 0 && revocations.empty() && group_queries.empty() &&
            group_hints.empty() && !is_farewell && outage_query.number == 0 &&
-           outage_reports.empty();
+           outage_reports.empty() && retained_asks.empty();
   }
 };
 

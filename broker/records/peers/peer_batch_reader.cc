@@ -183,6 +183,14 @@ class PeerBatchReader {
     }
   }
 
+  void read_asks(const pb::PeerBatch& from, PeerBatch& peer_batch) {
+    for (const pb::RetainedAsk& one : from.retained_asks()) {
+      peer_batch.retained_asks.push_back({fields_.narrow<ThreadIndex>(one.thread()), one.number(),
+                                          shard(one.shard()), TenantId(one.tenant()), one.topic(),
+                                          one.version()});
+    }
+  }
+
   void read_groups(const pb::PeerBatch& from, PeerBatch& peer_batch) {
     for (const pb::GroupQuery& one : from.group_queries()) {
       peer_batch.group_queries.push_back({TenantId(one.tenant()), GroupId(one.group_id()),
@@ -297,6 +305,12 @@ class PeerBatchReader {
         return delivered(from.delivered(), earlier);
       case pb::Answer::kForNode:
         return for_node(*from.mutable_for_node());
+      case pb::Answer::kRetainedFound: {
+        std::string& message = *from.mutable_retained_found()->mutable_message();
+        fields_.expect(message.empty() || check_.is_message(message));
+        return RetainedFound{from.retained_found().number(), std::move(message),
+                             from.retained_found().is_as_far()};
+      }
       case pb::Answer::ANSWER_NOT_SET:
         return std::nullopt;
     }
@@ -414,6 +428,7 @@ Result<PeerBatch, RecordError> decode_peer_batch(ByteView bytes, std::uint16_t s
   reader.read_witnesses(*from, peer_batch);
   reader.read_outages(*from, peer_batch);
   reader.read_groups(*from, peer_batch);
+  reader.read_asks(*from, peer_batch);
   reader.read_routes(*from->mutable_node_routes(), peer_batch.node_routes);
   reader.read_relayed(*from, peer_batch.relayed);
   for (const pb::NodeStatus& status : from->statuses()) {

@@ -146,6 +146,11 @@ class AnswerWriter {
     to.set_hand_ons(message.hand_ons);
     to.set_age_ms(static_cast<std::uint64_t>(message.age.count()));
   }
+  void operator()(RetainedFound& found) const {
+    to_.mutable_retained_found()->set_number(found.number);
+    to_.mutable_retained_found()->set_is_as_far(found.is_as_far);
+    to_.mutable_retained_found()->set_message(std::move(found.record));
+  }
   // These answers go only to fronts of the same process, never into a peer batch.
   void operator()(const RouteTold& /*told*/) const { CHECK(false); }
   void operator()(const RetainedTold& /*told*/) const { CHECK(false); }
@@ -335,6 +340,18 @@ void write_outages(pb::PeerBatch& to, const PeerBatch& peer_batch) {
   }
 }
 
+void write_asks(pb::PeerBatch& to, const PeerBatch& peer_batch) {
+  for (const RetainedAsk& ask : peer_batch.retained_asks) {
+    pb::RetainedAsk& one = *to.add_retained_asks();
+    one.set_thread(ask.from.value());
+    one.set_number(ask.number);
+    one.set_shard(ask.shard.value());
+    one.set_tenant(ask.tenant.value());
+    one.set_topic(ask.topic);
+    one.set_version(ask.version);
+  }
+}
+
 void write_groups(pb::PeerBatch& to, const PeerBatch& peer_batch) {
   for (const GroupQuery& query : peer_batch.group_queries) {
     pb::GroupQuery& one = *to.add_group_queries();
@@ -453,6 +470,7 @@ Bytes encode(PeerBatch peer_batch, bool shares_messages) {
   write_witnesses(to, peer_batch);
   write_outages(to, peer_batch);
   write_groups(to, peer_batch);
+  write_asks(to, peer_batch);
   write_answers(to, peer_batch, shares_messages);
   if (peer_batch.note) {
     write(*to.mutable_note(), *peer_batch.note);

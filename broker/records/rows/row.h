@@ -170,6 +170,8 @@ struct SessionRow {
   bool is_full = false;
   bool is_stalled = false;
   QueuedQos0 queued_qos0 = QueuedQos0::kNone;
+  // The part of a connector takes only its own topics. That of a group only shares its limits.
+  mqtt::Part part = {};
   std::optional<ShardTime> absent_since = {};  // Set if the session never expires.
   Presence presence = {};
   std::uint64_t dead_lettered = 0;
@@ -195,6 +197,8 @@ struct MemberRow {
   mqtt::ShareStrategy strategy = mqtt::ShareStrategy::kRoundRobin;
   std::uint32_t queue_messages_max = 0;  // 0 means that the limit is not known.
   std::uint64_t queue_bytes_max = 0;
+  std::uint8_t parts = 1;  // The member is in so many parts of the group.
+  bool refuses = false;    // It asks that the group's full queue refuses.
   friend bool operator==(const MemberRow&, const MemberRow&) = default;
 };
 

@@ -68,6 +68,7 @@ void write_choices(pb::SessionRow& to, const SessionRow& row) {
   to.set_qos0_taken(row.qos0_taken);
   to.set_qos0_dropped(row.qos0_dropped);
   to.set_filtered(row.filtered);
+  to.set_part(row.part.number());
 }
 
 void read_choices(const pb::SessionRow& from, SessionRow& row) {
@@ -84,6 +85,7 @@ void read_choices(const pb::SessionRow& from, SessionRow& row) {
   row.qos0_taken = from.qos0_taken();
   row.qos0_dropped = from.qos0_dropped();
   row.filtered = from.filtered();
+  row.part = mqtt::Part::from_number(from.part());
 }
 
 bool fits_u16(std::uint64_t value) { return value <= UINT16_MAX; }
@@ -338,6 +340,7 @@ Bytes encode(const SubscriptionRecord& row) {
     write(*to.mutable_group(), *row.group);
   }
   to.set_is_barred(row.is_barred);
+  to.set_when_full(static_cast<std::uint32_t>(row.when_full));
   return bytes_of(to);
 }
 
@@ -361,7 +364,8 @@ Result<SubscriptionRecord, RecordError> decode_subscription(ByteView bytes) {
                             .retained_since = QueueSequence(from->retained_since()),
                             .group = group,
                             .retained_read = std::move(retained_read),
-                            .is_barred = from->is_barred()};
+                            .is_barred = from->is_barred(),
+                            .when_full = to_when_full(from->when_full())};
 }
 
 Bytes encode(const MemberRow& row) {
@@ -374,6 +378,8 @@ Bytes encode(const MemberRow& row) {
   to.set_queue_messages_max(row.queue_messages_max);
   to.set_queue_bytes_max(row.queue_bytes_max);
   to.set_turn(row.turn.value());
+  to.set_further_parts(row.parts - 1U);
+  to.set_refuses(row.refuses);
   to.set_strategy(static_cast<std::uint32_t>(row.strategy));
   return bytes_of(to);
 }
@@ -381,6 +387,7 @@ Bytes encode(const MemberRow& row) {
 Result<MemberRow, RecordError> decode_member(ByteView bytes) {
   auto from = parse<pb::MemberRow>(bytes);
   if (!from || !fits_u16(from->shard()) || !fits_u16(from->window()) ||
+      from->further_parts() >= mqtt::kPartsMax ||
       from->strategy() > static_cast<std::uint32_t>(mqtt::kShareStrategyLast)) {
     return fail(RecordError::kMalformed);
   }
@@ -392,7 +399,9 @@ Result<MemberRow, RecordError> decode_member(ByteView bytes) {
                    .turn = QueueSequence(from->turn()),
                    .strategy = static_cast<mqtt::ShareStrategy>(from->strategy()),
                    .queue_messages_max = from->queue_messages_max(),
-                   .queue_bytes_max = from->queue_bytes_max()};
+                   .queue_bytes_max = from->queue_bytes_max(),
+                   .parts = static_cast<std::uint8_t>(from->further_parts() + 1),
+                   .refuses = from->refuses()};
 }
 
 Bytes encode(const DueWillRow& row) {

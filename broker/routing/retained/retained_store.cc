@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/encoding/crc32c.h"
 #include "broker/routing/retained/retained_walk.h"
 #include "broker/routing/retained/topic_order.h"
 
@@ -18,34 +19,40 @@ struct BehindSubtree {
   std::string_view parent;
 };
 
-// The key of a message is the topic inside the message, so each topic is stored only once.
+constexpr std::uint32_t kNotCached = UINT32_MAX;
+
+// The key of an entry is the topic inside its message, so each topic is stored only once. The
+// fields change in place, but never that topic.
+struct Kept {
+  mutable mqtt::MessageRef message;
+  mutable PayloadPrint print = {};  // Only a stub has one.
+  mutable std::uint32_t cached_at = kNotCached;
+
+  const mqtt::Message* operator->() const { return &*message; }
+  [[nodiscard]] std::size_t bytes() const { return message->size_bytes() + print.size; }
+};
+
 struct ByTopic {
   using is_transparent = void;
 
-  static std::string_view text(const mqtt::MessageRef& message) { return message->topic().text(); }
-  bool operator()(const mqtt::MessageRef& a, const mqtt::MessageRef& b) const {
-    return topic_before(text(a), text(b));
-  }
-  bool operator()(const mqtt::MessageRef& a, std::string_view b) const {
-    return topic_before(text(a), b);
-  }
-  bool operator()(std::string_view a, const mqtt::MessageRef& b) const {
-    return topic_before(a, text(b));
-  }
-  bool operator()(const mqtt::MessageRef& a, const BehindSubtree& b) const {
+  static std::string_view text(const Kept& kept) { return kept->topic().text(); }
+  bool operator()(const Kept& a, const Kept& b) const { return topic_before(text(a), text(b)); }
+  bool operator()(const Kept& a, std::string_view b) const { return topic_before(text(a), b); }
+  bool operator()(std::string_view a, const Kept& b) const { return topic_before(a, text(b)); }
+  bool operator()(const Kept& a, const BehindSubtree& b) const {
     return topic_before(text(a), b.parent) || in_subtree(text(a), b.parent);
   }
 };
 
-using Messages = std::set<mqtt::MessageRef, ByTopic>;
+using Messages = std::set<Kept, ByTopic>;
 
 // Number of entries that a slice may examine for each message that it may return.
 constexpr std::size_t kLooksPerMessage = 64;
 
 // MQTT-3.3.1-6, -7: an empty payload only removes the old message. So does an expiry interval of 0,
 // because such a message expires on arrival (E-076).
-bool is_kept(const mqtt::Message& message) {
-  return !message.payload().empty() && !message.expired(message.received());
+bool is_kept(const Kept& kept) {
+  return (!kept->payload().empty() || kept.print.size > 0) && !kept->expired(kept->received());
 }
 
 // Returns the first entry at or after `place`. That is often the next entry, so it is tried first.
@@ -63,10 +70,64 @@ Messages::iterator advance_to(Messages& messages, Messages::iterator at, const P
 struct RetainedStore::State {
   explicit State(const RetainedLimits& its_limits) : limits(its_limits) {}
 
+  void count(const Kept& kept, bool is_on_disk) {
+    bytes += kept.bytes();
+    stubbed_bytes += kept.print.size;
+    if (is_on_disk && kept->payload().size() >= kStubbedBytesMin) {
+      kept.cached_at = static_cast<std::uint32_t>(cache.size());
+      cache.push_back(&kept);
+      cached_bytes += kept->payload().size();
+    }
+  }
+  void uncount(const Kept& kept) {
+    bytes -= kept.bytes();
+    stubbed_bytes -= kept.print.size;
+    if (kept.cached_at != kNotCached) {
+      cache[kept.cached_at] = cache.back();
+      cache.back()->cached_at = kept.cached_at;
+      cache.pop_back();
+      kept.cached_at = kNotCached;
+      cached_bytes -= kept->payload().size();
+    }
+  }
+  void replace(const Kept& kept, Kept next, bool is_on_disk) {
+    uncount(kept);
+    kept.message = std::move(next.message);
+    kept.print = next.print;
+    count(kept, is_on_disk);
+  }
   Messages::iterator remove(Messages& messages, Messages::iterator at) {
-    bytes -= (*at)->size_bytes();
+    uncount(*at);
     --size;
     return messages.erase(at);
+  }
+
+  RetainOutcome set(TenantId tenant, Kept next, bool is_on_disk) {
+    Messages& messages = tenants[tenant];
+    const auto at = messages.lower_bound(next);
+    const bool present = at != messages.end() && !ByTopic{}(next, *at);
+    if (!is_kept(next)) {
+      if (present) {
+        remove(messages, at);
+      }
+      return present ? RetainOutcome::kRemoved : RetainOutcome::kNothing;
+    }
+    if (present) {
+      replace(*at, std::move(next), is_on_disk);
+      return RetainOutcome::kReplaced;
+    }
+    count(*messages.insert(at, std::move(next)), is_on_disk);
+    ++size;
+    return RetainOutcome::kStored;
+  }
+
+  [[nodiscard]] const Kept* find(TenantId tenant, mqtt::TopicName topic) const {
+    const auto its = tenants.find(tenant);
+    if (its == tenants.end()) {
+      return nullptr;
+    }
+    const auto at = its->second.find(topic.text());
+    return at == its->second.end() ? nullptr : &*at;
   }
 
   // `replaced` is the size of the topic's current message, or 0 if the topic has none.
@@ -79,6 +140,12 @@ struct RetainedStore::State {
   std::map<TenantId, Messages> tenants;
   std::size_t size = 0;
   std::size_t bytes = 0;
+  std::size_t stubbed_bytes = 0;
+  // The payloads of these entries are on a disk too. The newest takes the place of one that leaves,
+  // and the hand passes on, so it stays for a whole round.
+  std::vector<const Kept*> cache;
+  std::size_t hand = 0;
+  std::size_t cached_bytes = 0;
   std::string target;  // Scratch space of read().
 
   // The position at which remove_expired() continues.
@@ -95,31 +162,51 @@ RetainedStore::~RetainedStore() = default;
 std::size_t RetainedStore::size() const { return state_->size; }
 std::size_t RetainedStore::bytes() const { return state_->bytes; }
 
-RetainOutcome RetainedStore::set(TenantId tenant, mqtt::MessageRef message) {
+std::size_t RetainedStore::memory_bytes() const { return state_->bytes - state_->stubbed_bytes; }
+
+PayloadPrint PayloadPrint::of(ByteView payload) {
+  return {static_cast<std::uint32_t>(payload.size()), crc32c(payload)};
+}
+
+mqtt::MessageRef with_payload(const mqtt::Message& message, ByteView payload) {
+  mqtt::Publish publish = mqtt::to_publish(message, message.received());
+  publish.payload = payload;
+  publish.retain = message.retain();
+  return mqtt::MessageRef::make(publish, message.received());
+}
+
+RetainOutcome RetainedStore::set(TenantId tenant, mqtt::MessageRef message, bool is_on_disk) {
+  return state_->set(tenant, {std::move(message)}, is_on_disk);
+}
+
+RetainOutcome RetainedStore::set_stub(TenantId tenant, mqtt::MessageRef stub, PayloadPrint print) {
+  return state_->set(tenant, {std::move(stub), print}, false);
+}
+
+void RetainedStore::confirm(TenantId tenant, mqtt::TopicName topic, PayloadPrint print) {
+  if (const Kept* kept = state_->find(tenant, topic); kept != nullptr && kept->print.size == 0) {
+    state_->uncount(*kept);
+    state_->count(*kept, PayloadPrint::of((*kept)->payload()) == print);
+  }
+}
+
+RetainedStore::Found RetainedStore::find(TenantId tenant, mqtt::TopicName topic) const {
+  const Kept* kept = state_->find(tenant, topic);
+  return kept == nullptr ? Found() : Found{kept->message, kept->print};
+}
+
+void RetainedStore::trim() {
   State& s = *state_;
-  Messages& messages = s.tenants[tenant];
-  const auto at = messages.lower_bound(message);
-  const bool present = at != messages.end() && !ByTopic{}(message, *at);
-  if (!is_kept(*message)) {
-    if (!present) {
-      return RetainOutcome::kNothing;
-    }
-    s.remove(messages, at);
-    return RetainOutcome::kRemoved;
+  while (s.cached_bytes > s.limits.cache_bytes) {
+    s.hand = s.hand < s.cache.size() ? s.hand : 0;
+    const Kept& kept = *s.cache[s.hand++];
+    s.replace(kept, {with_payload(*kept.message, {}), PayloadPrint::of(kept->payload())}, false);
   }
-  const std::size_t replaced = present ? (*at)->size_bytes() : 0;
-  s.bytes += message->size_bytes() - replaced;
-  if (present) {
-    // The node is reused, so that a topic with a new value every second allocates nothing here.
-    const auto behind = std::next(at);
-    auto node = messages.extract(at);
-    node.value() = std::move(message);
-    messages.insert(behind, std::move(node));
-    return RetainOutcome::kReplaced;
-  }
-  messages.insert(at, std::move(message));
-  ++s.size;
-  return RetainOutcome::kStored;
+}
+
+bool RetainedStore::has_cache_for(std::size_t payload_bytes) const {
+  return payload_bytes < kStubbedBytesMin ||
+         state_->cached_bytes + payload_bytes <= state_->limits.cache_bytes;
 }
 
 void RetainedStore::raise_limits_by_one(std::size_t bytes) {
@@ -139,17 +226,12 @@ RetainedLimits RetainedStore::left() const {
 }
 
 std::size_t RetainedStore::bytes_of(TenantId tenant, mqtt::TopicName topic) const {
-  const auto its = state_->tenants.find(tenant);
-  if (its == state_->tenants.end()) {
-    return 0;
-  }
-  const auto at = its->second.find(topic.text());
-  return at == its->second.end() ? 0 : (*at)->size_bytes();
+  const Kept* kept = state_->find(tenant, topic);
+  return kept == nullptr ? 0 : kept->bytes();
 }
 
 bool RetainedStore::contains(TenantId tenant, mqtt::TopicName topic) const {
-  const auto found = state_->tenants.find(tenant);
-  return found != state_->tenants.end() && found->second.contains(topic.text());
+  return state_->find(tenant, topic) != nullptr;
 }
 
 // The function has six parameters, because a struct would only rename them at its few call sites.
@@ -170,7 +252,7 @@ bool RetainedStore::read(TenantId tenant, mqtt::TopicFilter filter, Instant now,
       return true;
     }
     --looks_left;
-    const mqtt::MessageRef& message = *at;
+    const mqtt::MessageRef& message = at->message;
     after.assign(message->topic().text());
     if (message->expired(now)) {
       at = state_->remove(messages, at);

@@ -2,6 +2,9 @@
 // subscription therefore reads only the ranges that can match, and a long result can be returned in
 // slices.
 //
+// A payload that a shard has stored may leave the memory. Its message is then a *stub*, with an
+// empty payload (docs/internals/retained-on-disk.md).
+//
 // The class is pure and single-threaded. Each topic has one home, an I/O thread chosen by the hash
 // of tenant and topic, so two publishers cannot leave two different last values.
 #pragma once
@@ -23,6 +26,19 @@ namespace godwit::routing {
 struct RetainedLimits {
   std::size_t messages_max = 1'000'000;
   std::size_t bytes_max = std::size_t{1} << 30U;
+  std::size_t cache_bytes = std::size_t{64} << 20U;  // For payloads that are on a disk too.
+};
+
+// A smaller payload stays in memory.
+inline constexpr std::size_t kStubbedBytesMin = 33;
+
+// A stub knows its payload by these.
+struct PayloadPrint {
+  std::uint32_t size = 0;
+  std::uint32_t checksum = 0;
+
+  [[nodiscard]] static PayloadPrint of(ByteView payload);
+  friend bool operator==(const PayloadPrint&, const PayloadPrint&) = default;
 };
 
 enum class RetainOutcome : std::uint8_t { kStored, kReplaced, kRemoved, kNothing };
@@ -55,7 +71,19 @@ class RetainedStore {
   // MQTT-3.3.1-5 to -7: replaces the message of the topic. A message with an empty payload or with
   // an expiry interval of 0 (E-076) removes the old message and is not stored. All other messages
   // are stored even above the limits, because their publishers may already have an acknowledgement.
-  RetainOutcome set(TenantId tenant, mqtt::MessageRef message);
+  RetainOutcome set(TenantId tenant, mqtt::MessageRef message, bool is_on_disk = false);
+  // Works like `set`, for a message without its payload.
+  RetainOutcome set_stub(TenantId tenant, mqtt::MessageRef stub, PayloadPrint print);
+  // Notes that a shard has stored this payload for the topic, in the place of any other.
+  void confirm(TenantId tenant, mqtt::TopicName topic, PayloadPrint print);
+  struct Found {
+    mqtt::MessageRef message = {};  // It is null if the topic has none.
+    PayloadPrint print = {};        // Its size is 0 unless the message is a stub.
+  };
+  [[nodiscard]] Found find(TenantId tenant, mqtt::TopicName topic) const;
+  // Makes stubs of messages until the cache is within its limit.
+  void trim();
+  [[nodiscard]] bool has_cache_for(std::size_t payload_bytes) const;
 
   // Raises the limits by one message of this size, so that it takes no room from other messages.
   void raise_limits_by_one(std::size_t bytes);
@@ -88,12 +116,17 @@ class RetainedStore {
   std::size_t remove_expired(Instant now, std::size_t look_max);
 
   [[nodiscard]] std::size_t size() const;
-  // Returns the sum of Message::size_bytes(). The ordered set costs another 48 bytes per message.
+  // Returns the sum of Message::size_bytes(), in which stubs count with their payloads.
   [[nodiscard]] std::size_t bytes() const;
+  // Returns it without those. The ordered set costs another 64 bytes per message.
+  [[nodiscard]] std::size_t memory_bytes() const;
 
  private:
   struct State;
   std::unique_ptr<State> state_;
 };
+
+// Returns a copy of the message with another payload, which is empty for a stub.
+[[nodiscard]] mqtt::MessageRef with_payload(const mqtt::Message& message, ByteView payload);
 
 }  // namespace godwit::routing

@@ -26,6 +26,8 @@ void Shard::store_retained(ByteView record, const MessageRecord& message) {
   }
   if (setup_.is_clustered) {
     entry_.tell(RetainedStored{std::string(as_text(record))});
+  } else if (auto stub = records::stub_of(record, setup_.stub_bytes_min)) {
+    entry_.tell(RetainedStored{*std::move(stub)});
   }
   Bytes key = keys_.retained(message.tenant, message.topic.text());
   payloads_.remove(Table::kRetained, key);

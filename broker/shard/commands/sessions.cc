@@ -51,11 +51,19 @@ void tell_route(Effects& effects, const DurableSession& session, std::string_vie
     return options && brings_messages({std::string(filter), *options});
   };
   if (brings(before) != brings(after)) {
-    effects.events.emplace_back(RouteChanged{session.tenant_of_route(filter), std::string(filter),
-                                             brings(after), session.number});
+    effects.events.emplace_back(
+        RouteChanged{session.tenant_of_route(filter, brings(after) ? *after : *before),
+                     std::string(filter), brings(after), session.number});
     for_each_mark(session.row, filter, [&](TenantId marked) {
       effects.events.emplace_back(RouteChanged{marked, std::string(filter), brings(after)});
     });
+  }
+}
+
+void tell_own_route(Effects& effects, const DurableSession& session, bool add) {
+  if (auto route = own_route_of(session)) {
+    route->add = add;
+    effects.events.emplace_back(*std::move(route));
   }
 }
 
@@ -177,6 +185,10 @@ void Shard::connect(DurableSession& session, const records::Open& open) {
     session.row.has_clean_routes =
         entry_.is_level_4 && routing::is_of_clean(routing::toggle_clean(open.tenant)) &&
         (open.expiry_interval_seconds == 0 || planted(Mutant::kAllRoutesAreClean));
+    if (!open.choices.part.is_whole()) {
+      session.row.part = open.choices.part;
+      tell_own_route(*entry_.effects, session, true);
+    }
   }
   raise_epoch(session);
   session.row.user_name = open.user_name;
@@ -200,7 +212,7 @@ void Shard::connect(DurableSession& session, const records::Open& open) {
       open.choices.takes_nothing ? std::uint16_t{0} : open.receive_maximum;
   session.row.queue_messages_max = open.queue_messages_max;
   session.row.queue_bytes_max = open.queue_bytes_max;
-  session.row.refuses = open.choices.refuses;
+  session.row.refuses = is_of_group(open.client_id) ? session.row.refuses : open.choices.refuses;
   session.row.dead_letters = open.choices.dead_letters;
   choose_qos0(session, open.choices.qos0, sessions_, *entry_.effects);
   review_fullness(session, sessions_, *entry_.effects);
@@ -331,7 +343,9 @@ void Shard::end_session(DurableSession& session) {
   }
   delivery_.straight().give_up(session);
   groups_.tell_groups(session, MemberReport::Kind::kLeft);
+  tell_own_route(*entry_.effects, session, false);
   if (session.aside != nullptr) {
+    tell_own_route(*entry_.effects, *session.aside, false);
     sessions_.end(*std::exchange(session.aside, nullptr));
   }
   taken_over_.erase(session.number);
@@ -396,8 +410,16 @@ void Shard::operator()(const records::Subscribe& subscribe) {
   if (session == nullptr) {
     return;
   }
-  for (const records::Subscribe::One& one : subscribe.subscriptions) {
+  for (records::Subscribe::One one : subscribe.subscriptions) {
+    if (is_of_group(session->row.client_id)) {
+      choose_when_full(*session, one.filter, one.options.when_full, sessions_, *entry_.effects);
+      continue;
+    }
     const auto before = sessions_.subscription(*session, one.filter);
+    // A member keeps its parts. Fronts would write to further ones before these know it.
+    if (before && before->group && before->qos != mqtt::Qos::kAtMostOnce && one.options.group) {
+      one.options.group->parts = before->group->parts;
+    }
     sessions_.subscribe(*session, one);
     tell_route(*entry_.effects, *session, one.filter, before, one.options);
     groups_.change_member(*session, one.filter, before, one.options);

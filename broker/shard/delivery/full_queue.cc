@@ -2,7 +2,9 @@
 
 #include <utility>
 
+#include "base/telemetry/rare_branch.h"
 #include "broker/routing/route_table.h"
+#include "broker/shard/mutant.h"
 
 namespace godwit::shard {
 namespace {
@@ -11,12 +13,46 @@ void announce(const DurableSession& session, TenantId marked, bool add, const Se
               Effects& effects) {
   for (records::Subscribe::One& one : sessions.subscriptions(session)) {
     if (brings_messages(one) && !mqtt::TopicFilter::from_checked(one.filter).is_shared()) {
-      effects.events.emplace_back(RouteChanged{marked, std::move(one.filter), add});
+      effects.events.emplace_back(
+          RouteChanged{routing::with_part(marked, session.row.part), std::move(one.filter), add});
     }
   }
 }
 
+RouteChanged route_of_full(const DurableSession& group, bool add) {
+  const auto filter = mqtt::TopicFilter::from_checked(group.shared.begin()->first);
+  return {routing::full_queues_of(group.row.tenant), std::string(filter.pattern()), add};
+}
+
 }  // namespace
+
+std::optional<RouteChanged> own_route_of(const DurableSession& session) {
+  const records::SessionRow& row = session.row;
+  if (row.ended) {
+    return std::nullopt;
+  }
+  if (is_of_group(row.client_id)) {
+    return row.is_full ? std::optional(route_of_full(session, true)) : std::nullopt;
+  }
+  if (row.part.is_whole() || row.part.index != 0) {
+    return std::nullopt;
+  }
+  return RouteChanged{routing::connectors_with(row.part.count), row.client_id, true};
+}
+
+void choose_when_full(DurableSession& group, std::string_view filter, records::WhenFull choice,
+                      Sessions& sessions, Effects& effects) {
+  const bool refuses = choice == records::WhenFull::kRefuse && !planted(Mutant::kFullGroupDrops);
+  if (choice == records::WhenFull::kUnsaid || refuses == group.row.refuses) {
+    return;
+  }
+  for (DurableSession* one = &group; one != nullptr; one = one->aside) {
+    sessions.subscribe(*one, {std::string(filter), {}});
+    one->row.refuses = refuses;
+    sessions.touch(*one);
+    review_fullness(*one, sessions, effects);
+  }
+}
 
 void choose_qos0(DurableSession& session, records::QueuedQos0 choice, Sessions& sessions,
                  Effects& effects) {
@@ -43,7 +79,12 @@ void review_fullness(DurableSession& session, Sessions& sessions, Effects& effec
     return;
   }
   sessions.touch(session);
-  announce(session, routing::full_queues_of(row.tenant), is_full, sessions, effects);
+  if (is_of_group(row.client_id)) {
+    rare_branch<"a full group refuses">();
+    effects.events.emplace_back(route_of_full(session, is_full));
+  } else {
+    announce(session, routing::full_queues_of(row.tenant), is_full, sessions, effects);
+  }
 }
 
 }  // namespace godwit::shard

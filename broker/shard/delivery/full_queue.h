@@ -3,6 +3,7 @@
 // they send it those (docs/internals/qos0-queues.md).
 #pragma once
 
+#include <optional>
 #include <string_view>
 
 #include "broker/shard/state/sessions.h"
@@ -30,16 +31,24 @@ void for_each_mark(const records::SessionRow& row, std::string_view filter, Visi
       mqtt::TopicFilter::from_checked(filter).is_shared()) {
     return;
   }
+  const TenantId tenant = routing::with_part(row.tenant, row.part);
   if (row.is_full) {
-    visit(routing::full_queues_of(row.tenant));
+    visit(routing::full_queues_of(tenant));
   }
   for (const bool retain : {false, true}) {
     if (takes(row.queued_qos0, retain)) {
-      visit(routing::qos0_queues_of(row.tenant, retain));
+      visit(routing::qos0_queues_of(tenant, retain));
     }
   }
 }
 
+// Returns the route that a session has now without any subscription: that of a full group, or that
+// by which the first part of a connector tells the number of parts.
+[[nodiscard]] std::optional<RouteChanged> own_route_of(const DurableSession& session);
+
+// Sets what the full queue of a group does. `filter` is the shared subscription.
+void choose_when_full(DurableSession& group, std::string_view filter, records::WhenFull choice,
+                      Sessions& sessions, Effects& effects);
 // Changes the choice, and with it the announcement.
 void choose_qos0(DurableSession& session, records::QueuedQos0 choice, Sessions& sessions,
                  Effects& effects);

@@ -45,9 +45,9 @@ bool SessionDelivery::give_back(DurableSession& session, const QueuedMessage& me
   if (!share) {
     return false;
   }
-  const auto options = sessions_.subscription(session, *share);
+  const auto options = sessions_.subscription(session, share->filter);
   if (options && !options->group && session.connected()) {  // The group's home counts credit.
-    effects_->events.emplace_back(ShareFreed{session.owner(), *share});
+    effects_->events.emplace_back(ShareFreed{session.owner(), share->filter});
   }
   leave_to_others(session, message);  // This applies even if the session has left the group.
   if (!std::exchange(session.row.is_crowded, true)) {

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "broker/records/member_report.h"
+#include "broker/shard/delivery/full_queue.h"
 #include "broker/shard/delivery/groups.h"
 #include "broker/shard/mutant.h"
 
@@ -49,15 +50,15 @@ void Groups::change_member(const DurableSession& session, std::string_view filte
                            const std::optional<records::SubscriptionRecord>& after) {
   if (after && after->qos != mqtt::Qos::kAtMostOnce) {
     // The client may have closed its connection since it subscribed.
-    tell_group(session, filter, *after, {.kind = standing_of(session)});
+    tell_group(session, {std::string(filter)}, *after, {.kind = standing_of(session)});
   } else if (before) {
-    tell_group(session, filter, *before, {.kind = MemberReport::Kind::kLeft});
+    tell_group(session, {std::string(filter)}, *before, {.kind = MemberReport::Kind::kLeft});
   }
 }
 
 void Groups::tell_groups(const DurableSession& session, MemberReport::Kind kind) {
   for (const auto& [filter, options] : session.shared) {
-    tell_group(session, filter, options, {.kind = kind});
+    tell_group(session, {filter}, options, {.kind = kind});
   }
 }
 
@@ -75,7 +76,7 @@ void Groups::tell_crowding() {
   }
   for (const auto& [whose, count] : needs_.delivery.straight().take_counted()) {
     const DurableSession* session = needs_.sessions.find(whose.first);
-    if (const auto options = membership_of(session, whose.second)) {
+    if (const auto options = membership_of(session, whose.second.filter)) {
       tell_group(*session, whose.second, *options,
                  {.kind = MemberReport::Kind::kHolds, .finished = count});
     }
@@ -90,7 +91,7 @@ void tell_room(const DurableSession& session, const ShardSetup& setup, Effects& 
   }
 }
 
-void Groups::tell_group(const DurableSession& session, std::string_view filter,
+void Groups::tell_group(const DurableSession& session, const Share& share,
                         const records::SubscriptionRecord& options, MemberReport news, bool later) {
   if (!options.group || options.qos == mqtt::Qos::kAtMostOnce) {
     return;
@@ -103,22 +104,34 @@ void Groups::tell_group(const DurableSession& session, std::string_view filter,
   news.strategy = options.group->strategy;
   news.queue_messages_max = session.row.queue_messages_max;
   news.queue_bytes_max = session.row.queue_bytes_max;
-  const Bytes payload = records::encode(news);
-  needs_.itineraries.pass_on({.tenant = session.row.tenant,
-                              .topic = mqtt::TopicName::from_checked("news"),
-                              .payload = payload,
-                              .target = records::Target{.client_id = session.row.client_id,
-                                                        .filter = filter,
-                                                        .group = options.group->id,
-                                                        .group_shard = options.group->shard},
-                              .is_news = true},
-                             options.group->shard, later);
+  news.when_full = options.when_full;
+  const std::uint8_t parts = options.group->parts;
+  for (std::uint8_t index = 0; index < (planted(Mutant::kJoinsFirstPartOnly) ? 1 : parts);
+       ++index) {
+    const records::GroupId id = records::part_of(options.group->id, index);
+    if (parts > 1 && share.part != records::kMatchingGroups && share.part != id) {
+      continue;
+    }
+    const ShardId shard =
+        index == 0 ? options.group->shard : records::shard_of(id, needs_.setup.shard_count);
+    news.part = {index, parts};
+    const Bytes payload = records::encode(news);
+    needs_.itineraries.pass_on({.tenant = session.row.tenant,
+                                .topic = mqtt::TopicName::from_checked("news"),
+                                .payload = payload,
+                                .target = records::Target{.client_id = session.row.client_id,
+                                                          .filter = share.filter,
+                                                          .group = id,
+                                                          .group_shard = shard},
+                                .is_news = true},
+                               shard, later);
+  }
 }
 
 void Groups::tell_finished(bool later) {
   for (const auto& [whose, count] : needs_.delivery.take_finished()) {
     const DurableSession* session = needs_.sessions.find(whose.first);
-    const auto options = membership_of(session, whose.second);
+    const auto options = membership_of(session, whose.second.filter);
     if (options && !planted(Mutant::kFinishedNotTold)) {
       tell_group(*session, whose.second, *options,
                  {.kind = MemberReport::Kind::kFinished, .finished = count}, later);
@@ -141,6 +154,7 @@ void Groups::hear_of_member(const MessageRecord& message) {
     group.row.queue_messages_max = std::exchange(news->queue_messages_max, 0);
     group.row.queue_bytes_max = std::exchange(news->queue_bytes_max, 0);
   }
+  group.row.part.index = news->part.index;
   members.hear(*news, *message.target);
   if (members.empty()) {
     needs_.end_session(group);  // E-032: the queued messages are dropped with the group.
@@ -151,8 +165,16 @@ void Groups::hear_of_member(const MessageRecord& message) {
   }
   needs_.expiries.stop(group);
   if (needs_.entry.is_level_4) {
+    // More parts lower the limits of each, which would push messages out of a backlog.
+    if (members.fewest_parts() < group.row.part.count || group.queue.empty()) {
+      group.row.part.count = members.fewest_parts();
+    }
     members.set_largest_limits(group.row);
   }
+  choose_when_full(group, message.target->filter,
+                   members.refuses() ? records::WhenFull::kRefuse : records::WhenFull::kDropOldest,
+                   needs_.sessions, *needs_.entry.effects);
+  review_fullness(group, needs_.sessions, *needs_.entry.effects);
   needs_.sessions.touch(group);
   serve(group);
 }

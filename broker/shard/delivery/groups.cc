@@ -110,7 +110,7 @@ const DurableSession* Groups::free_member(const MessageRecord& message) {
   if (!options) {
     return nullptr;
   }
-  tell_group(*session, message.target->filter, *options,
+  tell_group(*session, {std::string(message.target->filter), message.target->group}, *options,
              {.kind = records::MemberReport::Kind::kFinished, .finished = 1});
   return session;
 }
@@ -128,8 +128,40 @@ void Groups::give_back(const Bodies::View& body, bool later) {
   needs_.itineraries.pass_on(*message, from.group_shard, later);
 }
 
+void Groups::merge(DurableSession& group) {
+  records::SessionRow& row = group.row;
+  const std::uint8_t count = std::exchange(row.part.count, 1);
+  row.queue_messages_max = static_cast<std::uint32_t>(
+      std::min<std::uint64_t>(UINT32_MAX, std::uint64_t{row.queue_messages_max} * count));
+  row.queue_bytes_max = std::min(row.queue_bytes_max, UINT64_MAX / count) * count;
+  while (const auto oldest =
+             group.is_merged_part() ? needs_.delivery.take_oldest(group) : std::nullopt) {
+    if (const auto body = needs_.bodies.read(oldest->message.body)) {
+      pass_to_first_part(group, *body);
+    }
+    needs_.bodies.release(oldest->message.body);
+    needs_.bodies.trim();
+  }
+}
+
+void Groups::pass_to_first_part(const DurableSession& part, const Bodies::View& body) {
+  if (const auto message = take_waited(body)) {
+    const GroupId first(records::group_of(part.row.client_id)->value() - part.row.part.index);
+    Bytes named;
+    records::add_group(named, first);
+    MessageRecord its = *message;
+    its.groups = records::GroupList(named);
+    its.is_for_groups_only = true;
+    needs_.itineraries.pass_on(its, records::shard_of(first, needs_.setup.shard_count), true);
+  }
+}
+
 void Groups::give_to_groups(const MessageRecord& message, Published& published) {
   const auto give_to = [&](DurableSession& group) {
+    if (group.is_merged_part()) {
+      pass_to_first_part(group, {published.record, needs_.counters.time});
+      return;
+    }
     needs_.copies.give_copy(published, group, {.qos = message.qos, .retain = message.retain});
     serve(group);
   };

@@ -67,13 +67,16 @@ class Groups {
   // report. A message that a shard gives back ends with its group instead.
   void expect(const records::MessageRecord& message);
   void hear_of_member(const records::MessageRecord& message);
+  // The first part gets the limits of the whole, and any other sends it its messages.
+  void merge(DurableSession& group);
 
  private:
   [[nodiscard]] DurableSession& group_session(TenantId tenant, records::GroupId id);
-  void tell_group(const DurableSession& session, std::string_view filter,
+  void tell_group(const DurableSession& session, const Share& share,
                   const records::SubscriptionRecord& options, records::MemberReport news,
                   bool later = false);
   void give_back(const Bodies::View& body, bool later = false);
+  void pass_to_first_part(const DurableSession& part, const Bodies::View& body);
   // Returns the message without its groups, and with its lifetime reduced by the time that it has
   // waited here. An expired message has QoS 0 (grow_older). Returns nothing, and the replica fails,
   // if the record cannot be read.

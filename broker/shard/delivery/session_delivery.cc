@@ -114,8 +114,9 @@ void SessionDelivery::give(DurableSession& session, QueuedMessage message) {
 void SessionDelivery::put_in_queue(DurableSession& session, QueueRow row) {
   const std::uint64_t size = row.message.size_bytes;
   const bool drops = !session.row.refuses;
-  // The message would not fit even into an empty queue.
-  if (drops && (size > session.row.queue_bytes_max || session.row.queue_messages_max == 0)) {
+  // The message would not fit even into an empty queue. An empty part takes what fits the whole.
+  if (drops && (session.row.part.share_of(size) > session.row.queue_bytes_max ||
+                session.row.queue_messages_max == 0)) {
     drop_for_room(session, row.message);
     return;
   }
@@ -133,7 +134,7 @@ void SessionDelivery::put_in_queue(DurableSession& session, QueueRow row) {
     drop_for_room(session, row.message);
     return;
   }
-  while (drops && !fits_queue(session, size)) {
+  while (drops && !fits_queue(session, size) && !session.queue.empty()) {
     const auto oldest = pop(session);
     if (!oldest) {
       return;
@@ -277,7 +278,7 @@ void SessionDelivery::drop(DurableSession& session, const QueuedMessage& message
   if (auto share = share_of(message, bodies_)) {
     ++finished_[{session.number, *share}];
     if (session.connected()) {
-      effects_->events.emplace_back(ShareFreed{session.owner(), *std::move(share)});
+      effects_->events.emplace_back(ShareFreed{session.owner(), std::move(share->filter)});
     }
   }
   bodies_.release(message.body);

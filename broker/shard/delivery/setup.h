@@ -24,6 +24,8 @@ struct ShardSetup {
   // next entry continues the work.
   std::size_t take_back_max = 4096;
   std::size_t expire_max = 256;
+  // A single node reports the stubs of retained messages with at least such a payload.
+  std::size_t stub_bytes_min = SIZE_MAX;
 };
 
 }  // namespace godwit::shard

@@ -16,21 +16,22 @@ constexpr std::uint32_t kStraightQueuedLow = records::kMemberWindowMax / 2;
 
 void count_for_all_groups(const DurableSession& session, ShareCounts& counts) {
   for (const auto& [filter, options] : session.shared) {
-    counts[{session.number, filter}] += records::kMemberWindowMax;
+    counts[{session.number, {filter, records::kMatchingGroups}}] += records::kMemberWindowMax;
   }
 }
 
 }  // namespace
 
-std::optional<std::string> share_of(const records::QueuedMessage& message, Bodies& bodies) {
+std::optional<Share> share_of(const records::QueuedMessage& message, Bodies& bodies) {
   const auto body = message.of_group ? bodies.read(message.body) : std::nullopt;
   if (!body) {
     return std::nullopt;
   }
   BigEndianReader reader(body->record);
   const auto record = records::take_record(reader);
-  return record && record->target ? std::optional(std::string(record->target->filter))
-                                  : std::nullopt;
+  return record && record->target
+             ? std::optional(Share{std::string(record->target->filter), record->target->group})
+             : std::nullopt;
 }
 
 void StraightMessages::count(DurableSession& session) {

@@ -9,6 +9,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <tuple>
 #include <utility>
 
 #include "broker/records/member_report.h"
@@ -17,12 +18,18 @@
 
 namespace godwit::shard {
 
-// Numbers of messages by session and shared subscription.
-using ShareCounts = std::map<std::pair<records::SessionNumber, std::string>, std::uint32_t>;
+// A shared subscription, and the part of its group. kMatchingGroups stands for all parts.
+struct Share {
+  std::string filter;
+  records::GroupId part;
+  friend bool operator<(const Share& a, const Share& b) {
+    return std::tie(a.filter, a.part) < std::tie(b.filter, b.part);
+  }
+};
+using ShareCounts = std::map<std::pair<records::SessionNumber, Share>, std::uint32_t>;
 
-// Returns the filter of the shared subscription that brought the message, if there is one.
-[[nodiscard]] std::optional<std::string> share_of(const records::QueuedMessage& message,
-                                                  Bodies& bodies);
+// Returns the shared subscription that brought the message, if there is one.
+[[nodiscard]] std::optional<Share> share_of(const records::QueuedMessage& message, Bodies& bodies);
 [[nodiscard]] inline bool is_straight(const records::QueuedMessage& message, Bodies& bodies) {
   return !message.of_group && share_of({.body = message.body, .of_group = true}, bodies);
 }

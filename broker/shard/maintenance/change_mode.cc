@@ -80,6 +80,9 @@ void forget_receipts(Shard& shard) {
 records::Entry first_entry(Shard& shard, const ModeChange& change, GroupSet& wanted) {
   records::Entry entry{.time = change.time};
   shard.sessions().for_each([&](const DurableSession& session) {
+    if (is_of_group(session.row.client_id)) {
+      return;
+    }
     records::Subscribe again{.by = {session.number, session.row.epoch}};
     for (auto [filter, options] : session.shared) {
       const records::GroupId id(session::hash_of(change.placement_key, session.row.tenant, filter));
@@ -102,10 +105,25 @@ records::Entry first_entry(Shard& shard, const ModeChange& change, GroupSet& wan
   return entry;
 }
 
+void merge_parts(Shard& shard) {
+  Effects effects;  // Whatever they would send is sent after the start.
+  shard.entry_.effects = &effects;
+  shard.delivery_.begin_entry(shard.time(), effects);
+  std::map<records::SessionNumber, DurableSession*> groups;
+  shard.sessions().for_each([&](DurableSession& session) {
+    if (records::group_of(session.row.client_id) && !session.row.ended) {
+      groups.emplace(session.number, &session);
+    }
+  });
+  for (const auto& [number, group] : groups) {
+    shard.groups_.merge(*group);
+  }
+}
+
 void adapt_groups(Shard& shard, const ModeChange& change, const GroupSet& wanted) {
   shard.sessions().for_each([&](DurableSession& session) {
     const auto group = records::group_of(session.row.client_id);
-    if (!group || session.row.ended) {
+    if (!group || session.row.ended || session.is_merged_part()) {
       return;
     }
     if (!change.to_cluster && session.members != nullptr) {

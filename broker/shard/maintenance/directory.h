@@ -35,6 +35,8 @@ class Directory final : public session::SessionDirectory, private session::Sessi
   [[nodiscard]] bool copy_queued(const DurableSession& session, records::QueueSequence from,
                                  std::size_t count, std::vector<QueuedRecord>& to);
   [[nodiscard]] Result<Bytes> piece_of(const records::PayloadRef& ref, std::uint32_t piece) const;
+  // Returns the changes of rows that no reader of the store sees yet.
+  [[nodiscard]] const StateWriter& unflushed() const { return shard_.writer_; }
   // Describes a will or queued message below the prefix that a session of these slots has.
   [[nodiscard]] std::optional<std::string> find_below(std::string_view prefix, std::uint32_t from,
                                                       std::uint32_t end);

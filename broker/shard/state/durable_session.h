@@ -72,6 +72,7 @@ struct DurableSession {
   // It is null until there is such a message.
   DurableSession* aside = nullptr;
   // Shared subscriptions, by filter. Their messages come through the groups, not by a match here.
+  // A group that has been asked to refuse has its own filter here, at QoS 0.
   std::map<std::string, records::SubscriptionRecord, std::less<>> shared;
   // StraightMessages::count has seen the window before this sequence. That only saves work.
   records::QueueSequence counted_before;
@@ -105,6 +106,11 @@ struct DurableSession {
   [[nodiscard]] bool waits_for_formers() const {
     return !connected() && row.expiry_interval_seconds == 0 && !row.formers.empty();
   }
+  // Such a part of a group only passes on to the first what its former members give back.
+  [[nodiscard]] bool is_merged_part() const {
+    return row.part.index > 0 && row.client_id.starts_with('\0') &&
+           (members == nullptr || members->empty());
+  }
   [[nodiscard]] bool is_connector() const {
     return row.is_counted && row.user_name == mqtt::kConnectorUser;
   }
@@ -121,10 +127,14 @@ struct DurableSession {
     return mqtt::is_of_http_key(row.client_id) && has_under_way(id);
   }
   // A group outlives its clean members, so their routes stay plain.
-  [[nodiscard]] TenantId tenant_of_route(std::string_view filter) const {
-    return row.has_clean_routes && !mqtt::TopicFilter::from_checked(filter).is_shared()
-               ? routing::toggle_clean(row.tenant)
-               : row.tenant;
+  [[nodiscard]] TenantId tenant_of_route(std::string_view filter,
+                                         const records::SubscriptionRecord& options) const {
+    if (mqtt::TopicFilter::from_checked(filter).is_shared()) {
+      return routing::with_part(row.tenant,
+                                {0, options.group ? options.group->parts : std::uint8_t{1}});
+    }
+    return routing::with_part(row.has_clean_routes ? routing::toggle_clean(row.tenant) : row.tenant,
+                              row.part);
   }
   [[nodiscard]] Owner owner() const { return {row.attachment, row.connection, number, row.epoch}; }
   [[nodiscard]] Fence fence_of(const records::Former& former) const {

@@ -11,7 +11,8 @@ using Kind = records::MemberReport::Kind;
 using mqtt::ShareStrategy;
 
 bool Members::has_room(const Row& row) {
-  const bool has_credit = row.given < row.window || row.strategy != ShareStrategy::kRoundRobin;
+  const bool has_credit = row.given < mqtt::Part{.count = row.parts}.share_of(row.window) ||
+                          row.strategy != ShareStrategy::kRoundRobin;
   return row.connected && has_credit;
 }
 
@@ -33,6 +34,8 @@ void Members::count(const Row& row, int change) {
   };
   count_in(message_limits_, row.queue_messages_max);
   count_in(byte_limits_, row.queue_bytes_max);
+  count_in(parts_, row.parts);
+  refusing_ += row.refuses ? change : 0;
   if (row.connected) {
     count_in(windows_, row.strategy == ShareStrategy::kRoundRobin ? row.window : std::uint16_t{0});
   }
@@ -40,8 +43,8 @@ void Members::count(const Row& row, int change) {
 
 // A member whose limit is not known may be the one that has set the present limit.
 void Members::set_largest_limits(records::SessionRow& group) const {
-  const auto largest = [](const auto& limits, auto present) {
-    return std::max(limits.rbegin()->first, limits.contains(0) ? present : 0);
+  const auto largest = [&](const auto& limits, auto present) {
+    return std::max(group.part.share_of(limits.rbegin()->first), limits.contains(0) ? present : 0);
   };
   group.queue_messages_max = largest(message_limits_, group.queue_messages_max);
   group.queue_bytes_max = largest(byte_limits_, group.queue_bytes_max);
@@ -88,6 +91,8 @@ void Members::hear(const records::MemberReport& news, const records::Target& tar
     row.strategy = news.strategy;
     row.queue_messages_max = news.queue_messages_max;
     row.queue_bytes_max = news.queue_bytes_max;
+    row.parts = news.part.count;
+    row.refuses = news.when_full == records::WhenFull::kRefuse;
     count(row, 1);
   });
 }
@@ -100,6 +105,8 @@ void Members::remove_all() {
   windows_.clear();
   message_limits_.clear();
   byte_limits_.clear();
+  parts_.clear();
+  refusing_ = 0;
   all_.clear();
 }
 

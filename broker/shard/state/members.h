@@ -54,7 +54,11 @@ class Members {
     }
   }
 
-  // Gives the group's queue the largest limits of any member. There must be one.
+  // Says whether any member asks that the full queue refuses.
+  [[nodiscard]] bool refuses() const { return refusing_ > 0; }
+  // Returns the fewest parts that any member is in. There must be one.
+  [[nodiscard]] std::uint8_t fewest_parts() const { return parts_.begin()->first; }
+  // Gives the group's queue its part of the largest limits of any member. There must be one.
   void set_largest_limits(records::SessionRow& group) const;
   void remove_all();
 
@@ -88,6 +92,8 @@ class Members {
   // So many members have each limit.
   std::map<std::uint32_t, int> message_limits_;
   std::map<std::uint64_t, int> byte_limits_;
+  std::map<std::uint8_t, int> parts_;
+  int refusing_ = 0;
 };
 
 }  // namespace godwit::shard

@@ -96,7 +96,7 @@ std::vector<Receiver>& Sessions::match(TenantId tenant, mqtt::TopicName topic,
   std::sort(matches_.begin(), matches_.end(), [](const routing::Match& a, const routing::Match& b) {
     return a.subscriber < b.subscriber;
   });
-  return merge_matches(publisher);
+  return merge_matches(topic, publisher);
 }
 
 std::vector<Receiver>& Sessions::match(TenantId tenant, mqtt::TopicName topic,
@@ -117,14 +117,17 @@ std::vector<Receiver>& Sessions::match(TenantId tenant, mqtt::TopicName topic,
       }
     }
   }
-  return merge_matches(publisher);
+  return merge_matches(topic, publisher);
 }
 
-std::vector<Receiver>& Sessions::merge_matches(std::uint64_t publisher) {
+std::vector<Receiver>& Sessions::merge_matches(mqtt::TopicName topic, std::uint64_t publisher) {
   receivers_.clear();
   for (const routing::Match& match : matches_) {
     DurableSession& session = *by_slot_[match.subscriber.value()];
     if (match.bits.no_local != 0 && publisher != 0 && publisher == session.row.client_hash) {
+      continue;
+    }
+    if (!session.row.part.takes(topic.text()) && !planted(Mutant::kEveryPartTakes)) {
       continue;
     }
     if (receivers_.empty() || receivers_.back().session != &session) {
@@ -156,6 +159,9 @@ std::vector<DurableSession*> Sessions::match_groups(TenantId tenant, mqtt::Topic
 }
 
 void Sessions::find_group_by(DurableSession& group, std::string_view filter) {
+  if (group.row.part.index != 0) {
+    return;
+  }
   group.group_filter =
       group_index_.insert(group.row.tenant, mqtt::TopicFilter::from_checked(filter), group.slot, {})
           .filter;
@@ -215,6 +221,10 @@ DurableSession& Sessions::aside_of(DurableSession& group) {
     group.aside = &create(group.row.tenant, aside_of_group(group.row.client_id));
     group.aside->row.queue_messages_max = group.row.queue_messages_max;
     group.aside->row.queue_bytes_max = group.row.queue_bytes_max;
+    group.aside->row.refuses = group.row.refuses;
+    for (const auto& [filter, options] : group.shared) {
+      subscribe(*group.aside, {filter, options});
+    }
   }
   return *group.aside;
 }
@@ -276,10 +286,10 @@ void Sessions::end(DurableSession& session) {
     writer_.remove(Table::kQueue, keys_.received_qos2(session.number, packet_id));
   }
   write_members(session, keys_, writer_);
-  if (session.members != nullptr) {
+  if (session.members != nullptr && session.row.part.index == 0) {
     group_index_.erase(session.group_filter, session.slot);
-    session.members = nullptr;
   }
+  session.members = nullptr;
   (session.row.dead_letters ? ended_with_letters_ : ended_).insert(session.number);
   touch(session);
 }

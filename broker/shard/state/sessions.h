@@ -92,7 +92,7 @@ class Sessions {
   // Returns the groups of a cluster that match the topic and have members. The order is the same on
   // all replicas.
   [[nodiscard]] std::vector<DurableSession*> match_groups(TenantId tenant, mqtt::TopicName topic);
-  // Lets match_groups() find the group by this filter.
+  // Lets match_groups() find the group by this filter, if it is the first part.
   void find_group_by(DurableSession& group, std::string_view filter);
 
   // Passes up to `rows` messages of ended sessions to `let_go`. With `of_letters`, these are the
@@ -142,7 +142,8 @@ class Sessions {
 
   DurableSession& add(std::unique_ptr<DurableSession> session);
   // Makes the receivers of `matches_`, in which the matches of a session are neighbours.
-  [[nodiscard]] std::vector<Receiver>& merge_matches(std::uint64_t publisher);
+  [[nodiscard]] std::vector<Receiver>& merge_matches(mqtt::TopicName topic,
+                                                     std::uint64_t publisher);
   // Loads subscriptions, members, windows and received packet ids.
   void load_their_rows();
   void find_asides();

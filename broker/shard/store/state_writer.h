@@ -34,6 +34,11 @@ class StateWriter {
   [[nodiscard]] bool has_changed(storage::Table table, ByteView key) const {
     return changes_.at(place(table)).contains(key);
   }
+  // Returns the value of a row that has changed, or null if it is removed.
+  [[nodiscard]] const Bytes* changed(storage::Table table, ByteView key) const {
+    const std::optional<Bytes>& value = changes_.at(place(table)).find(key)->second.value;
+    return value ? &*value : nullptr;
+  }
 
   // Seals all changes (storage/seal.h) and moves them to the batch. They then count as stored.
   void flush(storage::Batch& to);

@@ -28,7 +28,8 @@ std::string_view first_line_for(shard::Shard& shard) {
                     std::ranges::any_of(session.row.formers,
                                         [](const auto& one) { return !one.grant.empty(); });
     needs_level_4 = needs_level_4 || session.row.straight.queued > 0 ||
-                    session.row.qos0_taken > 0 ||
+                    session.row.qos0_taken > 0 || !session.row.part.is_whole() ||
+                    (session.row.refuses && shard::is_of_group(session.row.client_id)) ||
                     session.row.queued_qos0 != records::QueuedQos0::kNone;
   });
   if (needs_level_4) {

@@ -48,6 +48,12 @@ void Leadership::end(Answers& answers) {
 // --- requests ------------------------------------------------------------------------------------
 
 void Leadership::request(Request request, NodeId asker, bool has_lease, Answers& answers) {
+  if (auto* subscribe = std::get_if<records::Subscribe>(&request.command);
+      subscribe != nullptr && !needs_.identity.may_store(Feature::kParts)) {
+    for (records::Subscribe::One& one : subscribe->subscriptions) {
+      one.options.when_full = records::WhenFull::kUnsaid;
+    }
+  }
   const auto* opens = std::get_if<records::Open>(&request.command);
   if (opens == nullptr) {
     take(std::move(request), asker, false, answers);
@@ -75,8 +81,9 @@ void Leadership::propose_uncounted(records::PublishBatch batch) {
 
 void Leadership::open(Request request, NodeId asker, bool has_lease, Answers& answers) {
   auto& command = std::get<records::Open>(request.command);
-  // A replica might drop the grant, and so widen the rights.
-  if (!command.login.grant.empty() && !needs_.identity.may_store(Feature::kGrants)) {
+  // A replica might drop the grant, and so widen the rights, or give a part all topics.
+  if ((!command.login.grant.empty() && !needs_.identity.may_store(Feature::kGrants)) ||
+      (!command.choices.part.is_whole() && !needs_.identity.may_store(Feature::kParts))) {
     answers.tell(request.from, Refused{request.token, Refusal::kUnavailable}, asker);
     return;
   }
@@ -137,7 +144,7 @@ void Leadership::take(Request request, NodeId asker, bool is_asked_again, Answer
                          .thread = request.from,
                          .registration = processes_.registration_of(asker),
                          .token = request.token,
-                         .goal = goal_of(request.command, asker)};
+                         .goal = goal_of(request.command, asker, needs_.identity.shard_count)};
   if (const auto* opens = std::get_if<records::Open>(&request.command)) {
     registrar_.begin_open(*opens);
     pending.client_hash = opens->client_hash;

@@ -7,7 +7,22 @@
 
 namespace godwit::shard_server {
 
-Goal goal_of(const records::Command& command, NodeId asker) {
+namespace {
+
+void add_shards_of(const records::GroupPlace& group, std::uint16_t shard_count, Goal& goal) {
+  for (std::uint8_t index = 0; index < group.parts; ++index) {
+    const ShardId shard = index == 0
+                              ? group.shard
+                              : records::shard_of(records::part_of(group.id, index), shard_count);
+    if (std::ranges::count(goal.groups, shard) == 0) {
+      goal.groups.push_back(shard);
+    }
+  }
+}
+
+}  // namespace
+
+Goal goal_of(const records::Command& command, NodeId asker, std::uint16_t shard_count) {
   Goal goal;
   goal.has_time = std::holds_alternative<records::Acks>(command);
   if (const auto* unsubscribe = std::get_if<records::Unsubscribe>(&command)) {
@@ -16,8 +31,8 @@ Goal goal_of(const records::Command& command, NodeId asker) {
   if (const auto* subscribe = std::get_if<records::Subscribe>(&command)) {
     goal.routes = subscribe->by.session;
     for (const records::Subscribe::One& one : subscribe->subscriptions) {
-      if (one.options.group && !std::ranges::count(goal.groups, one.options.group->shard)) {
-        goal.groups.push_back(one.options.group->shard);
+      if (one.options.group) {
+        add_shards_of(*one.options.group, shard_count, goal);
       }
     }
   }

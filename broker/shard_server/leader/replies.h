@@ -14,7 +14,8 @@
 namespace godwit::shard_server {
 
 // `asker` is 0 for a front of this process that asks directly.
-[[nodiscard]] Goal goal_of(const records::Command& command, NodeId asker);
+[[nodiscard]] Goal goal_of(const records::Command& command, NodeId asker,
+                           std::uint16_t shard_count);
 
 class Replies {
  public:

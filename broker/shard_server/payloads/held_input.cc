@@ -27,6 +27,9 @@ PayloadRefs refs_in_batch(const records::PeerBatch& peer_batch) {
       ref = records::ref_in(as_bytes(delivered->record));
     } else if (const auto* message = std::get_if<records::ForNode>(&one.answer)) {
       ref = records::ref_in(as_bytes(message->record));
+    } else if (const auto* found = std::get_if<records::RetainedFound>(&one.answer);
+               found != nullptr && !found->record.empty()) {
+      ref = records::ref_in(as_bytes(found->record));
     }
     if (ref && (refs.empty() || refs.back() != *ref)) {
       refs.push_back(*ref);
@@ -62,10 +65,15 @@ HeldInput::HeldInput(PayloadStore& store, Transfers& transfers, MetricSheet& met
 template <class Kind>
 bool HeldInput::hold(const Line& line, Kind& input, PayloadRefs refs, Instant now) {
   bool has_all = true;
+  bool awaits_offer = true;
+  if constexpr (std::is_same_v<Kind, records::PeerBatch>) {
+    // Offers go to replicas, and have long arrived when a leader answers.
+    awaits_offer = !input.batches.empty() || !input.requests.empty();
+  }
   for (const PayloadRef& ref : refs) {
     store_.touch(ref);
     if (!store_.has(ref)) {
-      transfers_.need(ref, line.from, line.kind, now);
+      transfers_.need(ref, line.from, line.kind, now, awaits_offer);
       has_all = false;
     }
   }

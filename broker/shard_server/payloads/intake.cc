@@ -4,6 +4,7 @@
 
 #include "base/check.h"
 #include "base/encoding/crc32c.h"
+#include "broker/records/commands/itinerary.h"
 #include "broker/records/message_record.h"
 
 namespace godwit::shard_server {
@@ -28,6 +29,45 @@ void PayloadIntake::store(const PayloadRef& ref, ByteView payload,
   }
 }
 
+// --- offers --------------------------------------------------------------------------------------
+
+// An older payload gets no further offers. Who needs it fetches it.
+void PayloadIntake::note_new(const PayloadRef& ref) {
+  constexpr std::size_t kOfferedMax = 256;
+  offered_.push_front({ref, {}});
+  offered_.resize(std::min(offered_.size(), kOfferedMax));
+}
+
+std::set<NodeId> PayloadIntake::offer(const PayloadRef& ref, const records::Destinations& to,
+                                      bool is_for_all) {
+  const auto its =
+      std::ranges::find_if(offered_, [&](const auto& one) { return one.first == ref; });
+  if (its == offered_.end()) {
+    return {};
+  }
+  return transfers_.offer(ref, [&](NodeId node) {
+    const auto is_there = [&](ShardId shard) { return may_hold_(node, shard); };
+    return (is_for_all || std::ranges::count(to.nodes, node) > 0 ||
+            std::ranges::any_of(to.shards, is_there) || (to.retained && is_there(*to.retained))) &&
+           its->second.insert(node).second;
+  });
+}
+
+void PayloadIntake::offer_all(std::string_view messages, const records::Destinations& to) {
+  for (BigEndianReader reader(as_bytes(messages)); reader.left() > 0;) {
+    const ByteView record = as_bytes(messages).subspan(reader.offset());
+    const records::MessageRecord message = records::take_record(reader).value();
+    if (const auto ref = records::ref_in(record.first(record.size() - reader.left()))) {
+      offer(*ref, to);
+      if (const auto next = message.itinerary.empty()
+                                ? std::nullopt
+                                : records::itinerary_of(message, identity_.shard_count)) {
+        offer(*ref, next->destinations);
+      }
+    }
+  }
+}
+
 // --- messages ------------------------------------------------------------------------------------
 
 std::string PayloadIntake::shortened(std::string_view messages) {
@@ -41,7 +81,7 @@ std::string PayloadIntake::shortened(std::string_view messages) {
       const PayloadRef ref = name(message.payload);
       if (!store_.has(ref)) {
         store(ref, message.payload, SIZE_MAX);
-        transfers_.offer(ref);
+        note_new(ref);
       }
       records::append_ref(ref_bytes, ref);
       message.payload = ref_bytes;
@@ -52,19 +92,24 @@ std::string PayloadIntake::shortened(std::string_view messages) {
   return std::string(as_text(all));
 }
 
-void PayloadIntake::shorten_large(SharedText& record) {
+void PayloadIntake::shorten_large(SharedText& record, ShardId to) {
   if (!record.shares_with(last_whole_)) {
     last_short_ = shortened(record);
     last_whole_ = record;
   }
   record = last_short_;
+  offer_all(record, {.shards = {to}});
 }
 
-void PayloadIntake::shorten(records::Command& command) {
+void PayloadIntake::shorten(records::Command& command, ShardId to) {
   if (std::string* messages = records::messages_of(command);
       messages != nullptr && takes(messages->size())) {
     std::string shorter = shortened(*messages);
     messages->swap(shorter);
+    offer_all(*messages, {.shards = {to}});
+    if (const auto* receive = std::get_if<records::Qos2Receive>(&command)) {
+      offer_all(*messages, receive->destinations);
+    }
   }
 }
 
@@ -99,7 +144,8 @@ void PayloadIntake::advance(Instant now, records::Answers& answers) {
     store(ahead->ref, as_bytes(ahead->asked.payload), bytes_max);
     if (ahead->deadline == kNever && store_.has(ahead->ref)) {
       ahead->asked.payload = {};
-      ahead->awaited = transfers_.offer(ahead->ref);
+      note_new(ahead->ref);
+      ahead->awaited = offer(ahead->ref, ahead->asked.to, !ahead->asked.to.groups.empty());
       ahead->deadline = now + kSilenceMax;
     }
     if (ahead->deadline == kNever || (now < ahead->deadline && !ahead->awaited.empty())) {

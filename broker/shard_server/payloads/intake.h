@@ -1,13 +1,15 @@
 #pragma once
 
 // The PayloadIntake takes the large payloads out of what the fronts send. It stores each, offers it
-// to the other nodes, and leaves a reference in its place.
+// to the nodes of its shards, and leaves a reference in its place.
 //
 // A front sends a payload of several pieces ahead, and holds its PUBLISH back meanwhile. The
-// reference then finds the payload on every node, and delays no lane and no log.
+// reference then finds the payload on those nodes, and delays no lane and no log.
 //
 // Owned by Payloads, used on the shard server's thread. Pure.
 
+#include <deque>
+#include <functional>
 #include <list>
 #include <set>
 #include <string>
@@ -26,12 +28,15 @@ class PayloadIntake {
 
   // These leave the messages as they are below the feature level. They also do while too much waits
   // for the disk, so that the bounds of lanes and requests apply.
-  void shorten(SharedText& record) {
+  void shorten(SharedText& record, ShardId to) {
     if (takes(record.size()) || (record.size() > 0 && record.shares_with(last_whole_))) {
-      shorten_large(record);
+      shorten_large(record, to);
     }
   }
-  void shorten(records::Command& command);
+  void shorten(records::Command& command, ShardId to);
+
+  // The function says whether a node may have a replica of a shard. Without it, all may.
+  void use(std::function<bool(NodeId, ShardId)> may_hold) { may_hold_ = std::move(may_hold); }
 
   void send_ahead(records::PayloadAhead ahead);
   void hear(NodeId from, const records::PayloadNote& note, Instant now);
@@ -55,7 +60,12 @@ class PayloadIntake {
            identity_.has(membership::Feature::kLargePayloads) &&
            store_.unwritten_bytes() < limits_.waiting_bytes_max;
   }
-  void shorten_large(SharedText& record);
+  void shorten_large(SharedText& record, ShardId to);
+  // These offer a payload to those nodes of the destinations that have had no offer of it.
+  void offer_all(std::string_view messages, const records::Destinations& to);
+  std::set<NodeId> offer(const PayloadRef& ref, const records::Destinations& to,
+                         bool is_for_all = false);
+  void note_new(const PayloadRef& ref);
   [[nodiscard]] std::string shortened(std::string_view messages);
   // Returns the name of an equal payload, or a new name.
   [[nodiscard]] PayloadRef name(ByteView payload);
@@ -71,6 +81,8 @@ class PayloadIntake {
   SharedText last_whole_;
   SharedText last_short_;
   std::list<Ahead> ahead_;  // Each holds back one connection.
+  std::function<bool(NodeId, ShardId)> may_hold_ = [](NodeId, ShardId) { return true; };
+  std::deque<std::pair<PayloadRef, std::set<NodeId>>> offered_;  // The newest payloads come first.
 };
 
 }  // namespace godwit::shard_server

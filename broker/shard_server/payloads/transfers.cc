@@ -23,11 +23,12 @@ void Transfers::send(NodeId to, records::PayloadNote note) {
 
 // --- the source ----------------------------------------------------------------------------------
 
-std::set<NodeId> Transfers::offer(const PayloadRef& ref) {
+std::set<NodeId> Transfers::offer(const PayloadRef& ref,
+                                  const std::function<bool(NodeId)>& is_chosen) {
   std::set<NodeId> nodes;
   for (const NodeId node : peers_.sessions().partners()) {
     // An edge node fetches only the payloads that its clients get.
-    if (peers_.sessions().is_open(node) && !is_edge(node)) {
+    if (peers_.sessions().is_open(node) && !is_edge(node) && is_chosen(node)) {
       send_piece(node, ref, 0);
       nodes.insert(node);
     }
@@ -55,13 +56,14 @@ Transfers::Place Transfers::find_or_add(const PayloadRef& ref, NodeId source) {
   return at->second;
 }
 
-void Transfers::need(const PayloadRef& ref, NodeId from, Need need, Instant now) {
+void Transfers::need(const PayloadRef& ref, NodeId from, Need need, Instant now,
+                     bool awaits_offer) {
   const bool is_new = !is_fetching(ref);
   Fetch& fetch = *find_or_add(ref, from);
   fetch.need = std::max(fetch.need, need);
   fetch.lacking.erase(from);
   if (need != Need::kSnapshot) {
-    fetch.begins = std::min(is_new ? kNever : fetch.begins, now + kOfferDelay);
+    fetch.begins = std::min(is_new ? kNever : fetch.begins, awaits_offer ? now + kOfferDelay : now);
   } else if (is_new) {
     fetch.begins = std::max(now, next_copy_);
     next_copy_ = fetch.begins + std::chrono::microseconds(std::size_t{ref.size} * 1'000'000 /

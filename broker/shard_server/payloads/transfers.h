@@ -12,6 +12,7 @@
 //
 // Owned by Payloads, used on the shard server's thread. Pure.
 
+#include <functional>
 #include <list>
 #include <map>
 #include <set>
@@ -34,10 +35,10 @@ class Transfers {
   Transfers(PayloadStore& store, PeerNodes& peers, std::size_t copy_bytes_per_second,
             MetricSheet& metrics);
 
-  // Offers a whole payload to the nodes that are reached, and returns them.
-  std::set<NodeId> offer(const PayloadRef& ref);
+  // Offers a whole payload to the storage nodes that are reached and chosen, and returns them.
+  std::set<NodeId> offer(const PayloadRef& ref, const std::function<bool(NodeId)>& is_chosen);
   // Fetches a payload because `from` has referred to it. Other nodes are asked if that one fails.
-  void need(const PayloadRef& ref, NodeId from, Need need, Instant now);
+  void need(const PayloadRef& ref, NodeId from, Need need, Instant now, bool awaits_offer = true);
   [[nodiscard]] bool is_fetching(const PayloadRef& ref) const { return by_ref_.contains(ref); }
 
   void hear(NodeId from, const records::PayloadNote& note, Instant now);

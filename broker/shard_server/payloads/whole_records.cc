@@ -16,7 +16,7 @@ class AnswerCompleter {
   template <class Kind>
   Result<void> operator()(Kind& answer) {
     if constexpr (requires { answer.record; }) {
-      if (records::ref_in(as_bytes(answer.record))) {
+      if (answer.record.size() > 0 && records::ref_in(as_bytes(answer.record))) {
         const Result<SharedText>& record = whole(answer.record);
         if (!record) {
           return fail(record.error());

@@ -21,6 +21,9 @@ struct AnswerBytes {
   std::size_t operator()(const records::ForNode& message) const {
     return records::whole_size(as_bytes(message.record));
   }
+  std::size_t operator()(const records::RetainedFound& found) const {
+    return found.record.empty() ? 0 : records::whole_size(as_bytes(found.record));
+  }
   template <class Other>
   std::size_t operator()(const Other& /*small*/) const {
     return 0;

@@ -10,8 +10,10 @@
 namespace godwit::shard_server {
 
 void for_each_route_of(shard::Shard& shard, const std::function<void(const RouteTold&)>& visit) {
-  const auto visit_filter = [&](const shard::DurableSession& session, const std::string& filter) {
-    visit({shard.id(), session.tenant_of_route(filter), filter, true});
+  const auto visit_filter = [&](const shard::DurableSession& session,
+                                const records::Subscribe::One& one) {
+    const std::string& filter = one.filter;
+    visit({shard.id(), session.tenant_of_route(filter, one.options), filter, true});
     shard::for_each_mark(session.row, filter, [&](TenantId marked) {
       if (!routing::is_of_qos0_queues(marked) || !planted(Mutant::kForgetsQos0Queues)) {
         visit({shard.id(), marked, filter, true});
@@ -21,8 +23,11 @@ void for_each_route_of(shard::Shard& shard, const std::function<void(const Route
   shard.sessions().for_each([&](const shard::DurableSession& session) {
     for (const records::Subscribe::One& one : shard.sessions().subscriptions(session)) {
       if (shard::brings_messages(one)) {
-        visit_filter(session, one.filter);
+        visit_filter(session, one);
       }
+    }
+    if (auto own = shard::own_route_of(session)) {
+      visit({shard.id(), own->tenant, std::move(own->filter), true});
     }
   });
 }
@@ -45,6 +50,11 @@ void tell_retained(ShardId shard, const shard::Effects& effects, std::uint16_t t
                    records::RetainedTold{shard, stored->record, {}});
     }
   }
+}
+
+std::optional<std::string> stub_for_outline(const shard::Shard& shard, ByteView record,
+                                            std::size_t payload_bytes_min) {
+  return shard.needs_level_4() ? records::stub_of(record, payload_bytes_min) : std::nullopt;
 }
 
 std::string topic_key_of(const records::MessageRecord& message) {
@@ -104,7 +114,9 @@ Result<void, shard::ApplyError> replace_front_copy(FrontCopy before, shard::Shar
       before.retained.erase(topic_key_of(*message));
       answers.tell(
           records::home_of(shard.id(), thread_count),
-          records::RetainedTold{shard.id(), std::string(as_text(record)), shard.time() - time});
+          records::RetainedTold{
+              shard.id(), stub_for_outline(shard, record).value_or(std::string(as_text(record))),
+              shard.time() - time});
     }
   });
   take_back(shard.id(), before, thread_count, answers);

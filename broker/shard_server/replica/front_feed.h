@@ -52,4 +52,9 @@ struct KeptCopy {
                                                                  std::uint16_t thread_count,
                                                                  Answers& answers);
 
+// Returns the stub that stands for a retained record among many, if its payload is large enough.
+[[nodiscard]] std::optional<std::string> stub_for_outline(const shard::Shard& shard,
+                                                          ByteView record,
+                                                          std::size_t payload_bytes_min = 257);
+
 }  // namespace godwit::shard_server

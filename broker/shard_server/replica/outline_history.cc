@@ -21,8 +21,11 @@ void OutlineHistory::add(const ShardReplica& replica, Instant now) {
           changes, {route->add ? ChangeKind::kAddRoute : ChangeKind::kRemoveRoute, route->filter,
                     route->tenant});
     } else if (const auto* stored = std::get_if<shard::RetainedStored>(&event)) {
-      records::append_change(changes,
-                             {ChangeKind::kRetain, stored->record, {}, replica.shard().time()});
+      // With its payload, a topic that changes all the time need not be read back.
+      const auto stub = stub_for_outline(replica.shard(), as_bytes(stored->record), SIZE_MAX);
+      records::append_change(
+          changes,
+          {ChangeKind::kRetain, stub ? *stub : stored->record, {}, replica.shard().time()});
     }
   }
   if (!changes.empty()) {
@@ -77,7 +80,9 @@ Result<std::deque<std::string>, shard::ApplyError> whole_outline_of(shard::Shard
     add({ChangeKind::kAddRoute, route.filter, route.tenant}, route.filter.size());
   });
   auto read = shard.for_each_retained([&](records::ShardTime time, ByteView record) {
-    add({ChangeKind::kRetain, as_text(record), {}, time}, records::whole_size(record));
+    const auto stub = stub_for_outline(shard, record);
+    const ByteView its = stub ? as_bytes(*stub) : record;
+    add({ChangeKind::kRetain, as_text(its), {}, time}, records::whole_size(its));
   });
   if (!read) {
     return fail(std::move(read.error()));

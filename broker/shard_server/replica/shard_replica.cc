@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "broker/records/message_record.h"
+#include "broker/routing/retained/retained_store.h"
 #include "broker/shard_server/common/mutant.h"
 
 namespace godwit::shard_server {
@@ -27,7 +28,8 @@ shard::ShardSetup setup_of(ShardId shard, const ServerIdentity& identity,
           .hash_key = identity.hash_key,
           .is_clustered = identity.is_clustered,
           .shard_count = identity.shard_count,
-          .bodies = {.cache_bytes_max = kCachedBytesMax}};
+          .bodies = {.cache_bytes_max = kCachedBytesMax},
+          .stub_bytes_min = routing::kStubbedBytesMin};
 }
 
 }  // namespace

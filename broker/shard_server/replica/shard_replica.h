@@ -38,6 +38,7 @@ class ShardReplica {
   [[nodiscard]] shard::Shard& shard() const { return state_->shard; }
   // Returns the generation of the state's rows in the store (P-15).
   [[nodiscard]] std::uint32_t generation() const { return state_->generation; }
+  [[nodiscard]] const storage::Overlay& unwritten() const { return state_->overlay; }
   // Returns how many sessions of this shard get a copy of the message.
   [[nodiscard]] std::size_t receivers_of(std::string_view record) const;
 

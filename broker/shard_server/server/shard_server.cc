@@ -79,11 +79,15 @@ ShardServer::ShardServer(const ServerPorts& ports, const ServerIdentity& identit
       drains_(shards_, peers_.sessions(), router_),
       cutoffs_(shards_, peers_.sessions(), leases_, members_),
       full_shards_(shards_, peers_, leases_.held(), members_, ports.metrics),
+      values_({shards_, peers_, storage_, router_, members_}, ports.metrics),
       batches_({shards_, peers_, router_, lanes_, performer_, proposer_, leases_, barriers_,
                 outlines_, witnesses_, groups_, drains_}),
       applier_({shards_, storage_.sources(), leases_, outlines_, router_, performer_, probe_}),
       workers_({shards_, peers_.sessions(), storage_, lanes_, members_, events_, applier_},
-               ports.metrics) {}
+               ports.metrics) {
+  storage_.payloads().intake().use(
+      [this](NodeId node, ShardId shard) { return values_.may_hold(node, shard); });
+}
 
 Result<void, shard::ApplyError> ShardServer::add(std::unique_ptr<ShardReplica> replica,
                                                  FoundReplica found) {
@@ -158,6 +162,9 @@ void ShardServer::take(records::ShardMail& mail) {
   for (records::PayloadAhead& ahead : mail.payloads) {
     storage_.payloads().intake().send_ahead(std::move(ahead));
   }
+  for (records::RetainedAsk& ask : mail.retained_asks) {
+    values_.ask(std::move(ask));
+  }
   mail.clear();
 }
 
@@ -175,7 +182,7 @@ void ShardServer::request(Request request) {
     router_.to_fronts().tell(request.from, Refused{request.token, Refusal::kUnavailable});
     return;
   }
-  storage_.payloads().intake().shorten(request.command);
+  storage_.payloads().intake().shorten(request.command, shard);
   if (peers_.exist()) {
     ShardClient& client = shards_.known().at(shard).client();
     if (!shards_.identity().has(membership::Feature::kJoinedAcknowledgements) ||
@@ -216,6 +223,11 @@ void ShardServer::receive(NodeId from, replica::Frame frame) {
 void ShardServer::receive(NodeId from, records::PeerBatch peer_batch) {
   cutoffs_.hear(peer_batch);
   const bool is_current = peers_.sessions().is_current(from, peer_batch);
+  for (const records::RetainedAsk& ask : peer_batch.retained_asks) {
+    if (is_current) {
+      values_.hear(from, ask);  // An ask depends on no order.
+    }
+  }
   if (peer_batch.note) {
     storage_.payloads().hear(from, *peer_batch.note, shards_.now());
   } else if (!storage_.payloads().held().holds(from, peer_batch, shards_.now())) {

@@ -20,6 +20,7 @@
 #include "broker/shard_server/server/membership_driver.h"
 #include "broker/shard_server/server/routes/cutoff_exchange.h"
 #include "broker/shard_server/server/routes/full_shards.h"
+#include "broker/shard_server/server/routes/stored_values.h"
 #include "broker/shard_server/server/storage/shard_storage.h"
 
 namespace godwit::shard_server {
@@ -47,7 +48,6 @@ class ShardServer {
   // Sets the rules that decide which messages the shards led here queue. Until the first call,
   // only grants restrict a queue.
   void set_policy(const access::Policy& policy) { proposer_.set_policy(policy); }
-  void set_letter_flow(records::LetterFlow flow) { proposer_.set_letter_flow(flow); }
   // Sets what other nodes learn by gossip about this process's clients and its disk.
   void set_load(const NodeLoad& load) { peers_.set_load(load); }
   // Sets the traces that see drops between nodes. Each replica has its own for its queues.
@@ -88,7 +88,8 @@ class ShardServer {
   void end_turn();
   [[nodiscard]] Workers& workers() { return workers_; }
   [[nodiscard]] OutageExchange& outages() { return outages_; }
-  [[nodiscard]] LateReceivers& late_receivers() { return proposer_.late_receivers(); }
+  [[nodiscard]] StoredValues& values() { return values_; }
+  [[nodiscard]] Proposer& proposer() { return proposer_; }
   [[nodiscard]] Answers take_answers();
   [[nodiscard]] std::vector<replica::CommitWork> take_work();
   // The result is always empty on a single node.
@@ -155,6 +156,7 @@ class ShardServer {
   Drains drains_;
   CutoffExchange cutoffs_;
   FullShards full_shards_;
+  StoredValues values_;
   BatchExchange batches_;
   Applier applier_;
   Workers workers_;

@@ -10,6 +10,15 @@ from kit.raw_client import RawClient
 
 BODIES = list(range(20))
 KEEPER = "$amqp/$kept/ann/queue/fleet%2forders"
+SHORT = table("limits", queue_messages_max=20)
+
+
+def fill(sender):
+    """Returns the bodies that are accepted before the first is not."""
+    for body in range(100):
+        if sender.send(body) != "accepted":
+            return list(range(body))
+    raise AssertionError("the queue has accepted five times its limit")
 
 
 class OneNode(JmsTest):
@@ -86,6 +95,26 @@ class OneNode(JmsTest):
         self.assertIn("amqp.queues_max", self.ended(consumer, client, "d", "queue").description)
         wait_until(lambda: self.broker.metric("godwit_amqp_refusals_total", reason="too_many_queues") == 2, "two refusals")
 
+    def test_a_full_queue_refuses_also_after_a_kill_and_loses_nothing(self):
+        self.start_amqp(SHORT)
+        accepted = fill(producer(self.amqp(), "orders", "queue"))
+        self.assertEqual(len(accepted), 18)
+        self.broker.signal(signal.SIGKILL)
+        self.broker.join()
+        self.broker.restart()
+        with RawClient(self.broker.port) as device:
+            device.connect()
+            self.assertEqual([device.publish(topic, b"x", qos=1) for topic in ("orders", "other")], [0x97, 0])
+        worker = consumer(self.amqp(), "orders", "queue")
+        self.assertEqual(take(worker, len(accepted)), accepted)
+        self.assertEqual(self.rest_of(worker, producer(self.amqp(), "orders", "queue")), [])
+
+    def test_a_table_lets_a_full_queue_drop_its_oldest(self):
+        self.start_amqp(SHORT + '[[group]]\nsubscription = "$share/$queue/*"\nwhen_full = "drop_oldest"\n')
+        sender = producer(self.amqp(), "orders", "queue")
+        self.send(sender, range(30))
+        self.assertEqual(take(consumer(self.amqp(), "orders", "queue"), 20), list(range(10, 30)))
+
     def test_a_broker_that_keeps_no_sessions_serves_the_attached_workers(self):
         self.start_amqp(table("amqp", session_expiry_seconds=0))
         worker = consumer(self.amqp(), "orders", "queue")
@@ -121,6 +150,15 @@ class Guarded(JmsTest, GuardedTest):
         wait_until(lambda: self.keepers() == [KEEPER.replace("ann", "bob")], "one keeper")
         self.assertEqual(take(consumer(self.amqp(login=ANN), "fleet/orders", "queue"), len(BODIES)), BODIES)
 
+    def test_a_user_who_may_only_read_cannot_stop_the_publishers(self):
+        self.start_guarded(SHORT)
+        self.broker.stop()
+        self.broker.write("rules", "deny user bob publish fleet/#\n" + RULES)
+        self.broker.restart()
+        consumer(self.amqp(login=BOB), "fleet/orders", "queue").detach(closed=True)
+        self.send(self.amqp(login=ANN).sender("fleet/orders"), range(30))
+        self.assertEqual(take(consumer(self.amqp(login=BOB), "fleet/orders", "queue"), 20), list(range(10, 30)))
+
     def test_with_an_option_only_a_worker_creates_a_queue(self):
         self.start_with_publisher(table("amqp", senders_create_queues=False))
         self.send(producer(self.amqp(login=BOB), "fleet/orders", "queue"), ["early"])
@@ -143,6 +181,12 @@ class ThreeNodes(JmsTest):
         for body in BODIES:
             self.send(producer(self.amqp(nodes[body % 3]), "orders", "queue"), [body])
         self.assertEqual(take(consumer(self.amqp(nodes[0]), "orders", "queue"), len(BODIES)), BODIES)
+
+    def test_a_full_queue_refuses_at_all_nodes_and_loses_nothing(self):
+        nodes = self.start_cluster(SHORT)
+        accepted = [body for node in nodes for body in fill(producer(self.amqp(node), "orders", "queue"))]
+        worker = consumer(self.amqp(nodes[0]), "orders", "queue")
+        self.assertEqual(take(worker, len(accepted)), accepted)
 
     def test_senders_that_begin_together_lose_nothing(self):
         nodes = self.start_cluster()

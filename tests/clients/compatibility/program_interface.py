@@ -113,6 +113,7 @@ SENSIBLE = {
     "connector.url": "mqtts://127.0.0.1:1",
     "connector.out": "a",
     "stamp.filter": "a",
+    "group.subscription": "$share/g/a",
     "authenticator.name": "fleet",
     "authenticator.jwks_url": "https://127.0.0.1:1",
     "authenticator.key_file": "",

@@ -13,7 +13,7 @@ class WaitingLetters : public Scenario {
             {},
             {.queue_rules = {{{.client_id = "tiny"}, {.messages_max = 1, .dead_letters = true}}}}) {
     for (std::size_t place = 0; place < shard_server::kNodes; ++place) {
-      server(place).set_letter_flow(Flow::kWait);
+      server(place).proposer().set_letter_flow(Flow::kWait);
     }
     TestClient& tiny = cluster_.connect(other_, "tiny", persistent_v5());
     cluster_.subscribe(tiny, "t", mqtt::Qos::kAtLeastOnce);
@@ -25,7 +25,7 @@ class WaitingLetters : public Scenario {
   }
 
   std::size_t letters_after(std::size_t place, Flow flow) {
-    server(place).set_letter_flow(flow);
+    server(place).proposer().set_letter_flow(flow);
     pass(1);
     return reader_.take_publishes().size();
   }
@@ -50,7 +50,7 @@ TEST_F(WaitingLetters, outlive_their_leader) {
   cluster_.kill(leader_);
   pass(15);
   EXPECT_FALSE(reader_.has_packets());
-  server(third_).set_letter_flow(Flow::kPublish);
+  server(third_).proposer().set_letter_flow(Flow::kPublish);
   EXPECT_EQ(letters_after(other_, Flow::kPublish), 2U);
 }
 

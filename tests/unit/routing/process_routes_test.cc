@@ -153,6 +153,27 @@ TEST(ProcessRoutes, readers_on_other_threads_see_whole_writings_and_never_an_old
   }
 }
 
+TEST(PartRoutes, find_each_topic_in_one_shard_until_they_are_swept) {
+  constexpr std::uint8_t kCount = 5;
+  ProcessRoutes routes({1, 2}, 1);
+  for (std::uint8_t index = 0; index < kCount; ++index) {
+    ProcessRoutes::Writing(routes).table().add(with_part(kTenant, {index, kCount}), filter("#"),
+                                               to_shard(index));
+  }
+  ProcessRoutes::Writing(routes).table().add(kTenant, filter("#"), to_shard(0));
+  for (int number = 0; number < 100; ++number) {
+    const std::string topic = std::to_string(number);
+    const std::uint8_t part = mqtt::part_of_topic(topic, kCount);
+    EXPECT_EQ(numbers_for(routes, 0, topic).size(), part == 0 ? 1 : 2);
+    EXPECT_EQ(std::ranges::count(numbers_for(routes, 0, topic), part), 1);
+  }
+  for (std::uint8_t index = 0; index < kCount; ++index) {
+    ProcessRoutes::Writing(routes).table().sweep(to_shard(index), 0, 1);
+  }
+  EXPECT_TRUE(routes.empty());
+  EXPECT_FALSE(ProcessRoutes::Writing(routes).table().has_parts());
+}
+
 TEST(FullQueueRoutes, refuse_until_the_last_is_removed_or_swept) {
   ProcessRoutes routes({1, 2}, 1);
   const TenantId full = full_queues_of(kTenant);

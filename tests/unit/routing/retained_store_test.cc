@@ -280,5 +280,40 @@ TEST(RetainedStore, bounds_the_expired_messages_that_one_read_of_levels_removes)
   EXPECT_EQ(all_levels(store, {}, at_seconds(5)), (LevelMap{{"b", {true, false}}}));
 }
 
+TEST(RetainedCache, keeps_what_is_not_on_disk_and_counts_stubs_for_the_limits) {
+  const std::string large(100, 'x');
+  RetainedStore store({.cache_bytes = 250});
+  for (const char* topic : {"a", "b", "c", "d"}) {
+    store.set(kTenant, message(topic, large, 60), true);
+  }
+  store.set(kTenant, message("small"), true);
+  store.set(kTenant, message("unwritten", large));
+  const std::size_t bytes = store.bytes();
+  store.trim();
+  EXPECT_EQ(store.bytes(), bytes);
+  EXPECT_EQ(store.memory_bytes(), bytes - 200);
+  EXPECT_EQ(store.find(kTenant, name("a")).print, PayloadPrint::of(as_bytes(large)));
+  EXPECT_EQ(store.find(kTenant, name("unwritten")).print.size, 0);
+  EXPECT_THAT(read_all(store, "#", 10, at_seconds(60)), ElementsAre("small", "unwritten"));
+  EXPECT_EQ(store.memory_bytes(), store.bytes());
+}
+
+TEST(RetainedCache, lets_a_payload_go_only_while_the_shard_has_that_one) {
+  const std::string on(40, '1');
+  const std::string off(40, '0');
+  RetainedStore store({.cache_bytes = 0});
+  const auto is_stub_after = [&](std::initializer_list<std::string> stored) {
+    for (const std::string& one : stored) {
+      store.confirm(kTenant, name("a"), PayloadPrint::of(as_bytes(one)));
+    }
+    store.trim();
+    return store.find(kTenant, name("a")).message->payload().empty();
+  };
+  store.set(kTenant, message("a", on));
+  EXPECT_FALSE(is_stub_after({off}));
+  EXPECT_FALSE(is_stub_after({on, off}));
+  EXPECT_TRUE(is_stub_after({on}));
+}
+
 }  // namespace
 }  // namespace godwit::routing

@@ -30,6 +30,7 @@ class ShardTurnTest : public testing::Test, private TurnOutput {
   }
 
   void write(std::vector<replica::CommitWork> /*work*/) override { calls_.emplace_back("write"); }
+  void read(std::vector<RowRead> /*reads*/) override { ADD_FAILURE(); }
   void send(ToPeers /*to_peers*/) override { calls_.emplace_back("send"); }
   void answer(ThreadIndex front, std::vector<Answer>& answers) override {
     std::string call = "front " + std::to_string(front.value());

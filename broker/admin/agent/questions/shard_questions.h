@@ -175,9 +175,10 @@ struct GroupFacts {
   std::uint64_t waiting_messages = 0;
   std::uint64_t waiting_bytes = 0;
   std::vector<std::string> first_members;
+  std::uint64_t parts = 1;
 };
 GODWIT_FIELDS(GroupFacts, filter, members, connected, waiting_messages, waiting_bytes,
-              first_members);
+              first_members, parts);
 
 // The reply counts the members of the groups that follow `after`: those of a page, and one more.
 struct GroupsQuestion {

@@ -36,6 +36,24 @@ Outcome<void> store_connector_record(const Call& call, std::string_view kind,
                        .retain = true}});
 }
 
+std::uint64_t parts_in(const std::string& definition) {
+  return parse_json(definition).value_or(Json::object()).value("parts", std::uint64_t{1});
+}
+
+// Topics would change their queues, and so their order and their position at the target.
+Outcome<void> check_parts(const Call& call, std::uint64_t wanted) {
+  ShardReader shards(call);
+  const auto stored = stored_connector(call, shards, session_of_connector(call.text("name")));
+  const auto seen = stored && *stored ? find_connector(call) : Outcome<Sighting>();
+  if (!seen || !seen->status.is_owner || seen->status.parts == wanted) {
+    return {};  // An owner that finds another number keeps it, and says so.
+  }
+  return problem(kRefused,
+                 fmt::format("Nothing is changed. The queue has parts = {}, and keeps that. Define "
+                             "a connector of another name, or remove this one first.",
+                             seen->status.parts));
+}
+
 // Reserves the names that the connector needs, and returns the text to store.
 Outcome<std::string> prepare_definition(const Call& call) {
   const connector::Control* control = call.host().connectors();
@@ -55,6 +73,9 @@ Outcome<std::string> prepare_definition(const Call& call) {
       detail += (detail.empty() ? "" : "; ") + one.text;
     }
     return problem(kInvalid, "Nothing is changed: " + detail);
+  }
+  if (const auto same = check_parts(call, parts_in(*definition)); !same) {
+    return fail(same.error());
   }
   const std::shared_ptr<const AccessState> access = call.host().access();
   if (access->stored.count(kConnectorRecord) >= kStoredConnectorsMax &&
@@ -150,8 +171,7 @@ Outcome<void> end_connector_session(const Call& call, const std::string& id, con
 }
 
 // Returns the number of messages that waited just before the end.
-Outcome<std::uint64_t> discard_backlog(const Call& call) {
-  const std::string id = session_of_connector(call.text("name"));
+Outcome<std::uint64_t> discard_part(const Call& call, const std::string& id) {
   if (const auto holder = addressee_of(call, id); holder && holder->is_client) {
     return 0U;
   }
@@ -181,6 +201,19 @@ Outcome<std::uint64_t> discard_backlog(const Call& call) {
     return fail(ended.error());
   }
   return (*stored)->queue.messages + (*stored)->queue.in_flight;
+}
+
+// The first part goes last, so that no new one of another number begins beside the others.
+Outcome<std::uint64_t> discard_backlog(const Call& call, std::size_t parts) {
+  std::uint64_t sum = 0;
+  for (auto index = static_cast<std::uint8_t>(std::max<std::size_t>(parts, 1)); index-- > 0;) {
+    const auto discarded = discard_part(call, session_of_part(call, call.text("name"), index));
+    if (!discarded) {
+      return discarded;
+    }
+    sum += *discarded;
+  }
+  return sum;
 }
 
 Outcome<void> check_removal(const Call& call) {
@@ -261,7 +294,8 @@ Outcome<ConnectorRemoved> remove_connector(const Call& call) {
   }
   const auto heard = seen ? require_storage_answers(call, seen->missing) : fail(seen.error());
   const auto unpaused = heard ? store_connector_record(call, kPauseRecord, std::nullopt) : heard;
-  const auto discarded = unpaused ? discard_backlog(call) : fail(unpaused.error());
+  const auto discarded =
+      unpaused ? discard_backlog(call, seen->parts.size()) : fail(unpaused.error());
   if (!discarded) {
     return fail(discarded.error());
   }

@@ -1,6 +1,8 @@
 // These routes show, test and change connectors.
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "base/encoding/base64.h"
 #include "broker/admin/api/connectors/connector_changes.h"
 #include "broker/admin/api/connectors/survey.h"
@@ -13,10 +15,21 @@ struct ConnectorFacts : connector::Status {
 };
 GODWIT_FIELDS(ConnectorFacts, name, kind, source, owner, state, is_subscribed, last_error,
               last_error_milliseconds, taken, delivered, filtered, waiting, dead, missing,
-              missing_qos0, waiting_bytes, oldest_age_seconds, first_id, first_topic, received,
-              lag);
+              missing_qos0, waiting_bytes, oldest_age_seconds, first_id, first_topic, received, lag,
+              parts);
 
-struct ConnectorDetails : ConnectorFacts {};
+struct ConnectorPart {
+  std::string name;
+  std::string client_id;
+  std::optional<std::string> owner;
+  std::string state;
+  std::uint64_t waiting = 0;
+};
+GODWIT_FIELDS(ConnectorPart, name, client_id, owner, state, waiting);
+
+struct ConnectorDetails : ConnectorFacts {
+  std::vector<ConnectorPart> each_part = {};  // It is empty unless there are several.
+};
 template <>
 struct Fields<ConnectorDetails> {
   static constexpr std::string_view kName = "ConnectorDetails";
@@ -24,6 +37,7 @@ struct Fields<ConnectorDetails> {
   static void each(const ConnectorDetails& self, const Visit& visit) {
     Fields<ConnectorFacts>::each(self, visit);
     visit("definition", ObjectText{self.definition});
+    visit("each_part", self.each_part);
   }
 };
 
@@ -41,20 +55,33 @@ namespace {
 // This is a little more than connector::Control::test may take.
 constexpr Duration kTrialAnswerTime = std::chrono::seconds(13);
 
-ConnectorFacts describe_connector(const Call& call, ShardReader& shards, const Sighting& seen) {
+// The backlog of a part without an owner is read in its shard.
+ConnectorDetails describe_connector(const Call& call, ShardReader& shards, const Sighting& seen) {
+  ConnectorDetails facts{{seen.status, std::nullopt}};
   if (seen.status.is_owner) {
-    return {seen.status, seen.node};
+    facts.owner = seen.node;
+  } else {
+    facts.state = "unowned";
   }
-  ConnectorFacts facts{seen.status, std::nullopt};
-  facts.state = "unowned";
-  if (const auto stored = stored_connector(call, shards, session_of_connector(facts.name));
-      !stored) {
-    facts.last_error = "The backlog is unknown. " + stored.error().detail;
-  } else if (*stored) {
-    const session::QueueFacts& queue = (*stored)->queue;
-    facts.waiting = queue.messages + queue.in_flight;
-    facts.waiting_bytes = queue.bytes;
+  for (const auto& [status, node] : seen.parts) {
+    const auto index = static_cast<std::uint8_t>(facts.each_part.size());
+    ConnectorPart& part = facts.each_part.emplace_back(ConnectorPart{
+        status.name, session_of_part(call, facts.name, index), node, status.state, status.waiting});
+    if (status.is_owner) {
+      continue;
+    }
+    part.owner.reset();
+    part.state = "unowned";
+    if (const auto stored = stored_connector(call, shards, part.client_id); !stored) {
+      facts.last_error = "The backlog is unknown. " + stored.error().detail;
+    } else if (*stored) {
+      const session::QueueFacts& queue = (*stored)->queue;
+      part.waiting = queue.messages + queue.in_flight;
+      facts.waiting += part.waiting;
+      facts.waiting_bytes += queue.bytes;
+    }
   }
+  facts.each_part.resize(seen.parts.size() > 1 ? seen.parts.size() : 0);
   return facts;
 }
 
@@ -69,12 +96,12 @@ Outcome<Page<ConnectorFacts>> list_connectors(const Call& call) {
 }
 
 Outcome<ConnectorDetails> show_connector(const Call& call) {
-  const auto seen = find_connector(call);
+  const auto seen = find_connector(call, true);
   if (!seen) {
     return fail(seen.error());
   }
   ShardReader shards(call);
-  ConnectorDetails details{describe_connector(call, shards, *seen)};
+  ConnectorDetails details = describe_connector(call, shards, *seen);
   if (call.who().role != Role::kAll) {
     details.definition = masked_definition(details.definition);
   }
@@ -132,29 +159,32 @@ Outcome<ConnectorSkipped> skip_messages(const Call& call) {
   if (!seen) {
     return fail(seen.error());
   }
-  const connector::Status& status = seen->status;
-  if (status.first_id.empty()) {
+  const std::string id = call.has("id") ? call.text("id") : seen->status.first_id;
+  const auto part = std::ranges::max_element(seen->parts, {}, [&](const PartSighting& one) {
+    return std::pair(!one.status.first_id.empty(), one.status.first_id == id);
+  });
+  if (part->status.first_id.empty()) {
     return problem(kRefused,
-                   status.state == "paused"
+                   seen->status.state == "paused"
                        ? "Nothing is skipped. Resume the connector first."
                        : "Nothing is skipped, because no message holds the connector up.");
   }
-  const std::string id = call.has("id") ? call.text("id") : status.first_id;
-  const auto gathered = call.ask(SkipQuestion{call.text("name"), id, call.number("count")},
-                                 seen->node, kTrialAnswerTime);
+  const std::string first = id.empty() ? part->status.first_id : id;
+  const auto gathered = call.ask(SkipQuestion{part->status.name, first, call.number("count")},
+                                 part->node, kTrialAnswerTime);
   if (gathered.replies.empty()) {
     return problem(kUnconfirmed, "It is unknown whether a message was skipped." +
                                      sentences_about(gathered.missing));
   }
   const SkipReply& reply = gathered.replies.front().second;
   if (reply.fault) {
-    return problem(kRefused, fmt::format("At node {}, {}.", seen->node, *reply.fault));
+    return problem(kRefused, fmt::format("At node {}, {}.", part->node, *reply.fault));
   }
   return ConnectorSkipped{
       fmt::format(
           "Messages skipped: {}, beginning with {}. `godwit ctl dead list --reason skipped` "
           "shows them.",
-          reply.skipped, id),
+          reply.skipped, first),
       reply.skipped};
 }
 

@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "broker/connector/session/parts.h"
 #include "broker/records/message_record.h"
 
 namespace godwit::admin {
@@ -35,7 +36,10 @@ struct LetterChoice {
   std::optional<std::string> reason;
 
   [[nodiscard]] bool has(const DeadLetter& letter) const {
-    return (!session || *session == letter.session) && (!reason || *reason == letter.reason);
+    const bool is_its_part = letter.session.starts_with(mqtt::kConnectorPrefix) &&
+                             session == connector::whole_of(letter.session);
+    return (!session || *session == letter.session || is_its_part) &&
+           (!reason || *reason == letter.reason);
   }
 };
 

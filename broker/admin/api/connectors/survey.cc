@@ -1,31 +1,73 @@
 #include "broker/admin/api/connectors/survey.h"
 
+#include <algorithm>
 #include <utility>
 
+#include "broker/connector/session/parts.h"
 #include "broker/mqtt/text/connector_names.h"
 
 namespace godwit::admin {
 
-ConnectorSurvey survey_connectors(const Call& call) {
-  auto gathered = call.ask(ConnectorsQuestion{call.text("name")});
+namespace {
+
+using SeenParts = std::map<std::string, PartSighting>;
+
+void add_up(const std::string& name, SeenParts& all, Sighting& whole) {
+  std::uint64_t count = 1;
+  for (const auto& [its_name, one] : all) {
+    count = std::max(count, one.status.parts);
+  }
+  const connector::Status known = all.begin()->second.status;
+  std::vector<connector::Status> statuses;
+  for (std::uint8_t index = 0; index < std::min<std::uint64_t>(count, mqtt::kPartsMax); ++index) {
+    const std::string its_name = connector::name_of_part(name, index);
+    const PartSighting unseen{{its_name, known.kind, known.source, known.definition}, {}};
+    whole.parts.push_back(all.try_emplace(its_name, unseen).first->second);
+    statuses.push_back(whole.parts.back().status);
+  }
+  whole.status = connector::sum_of(statuses);
+  whole.status.parts = count;
+  whole.node = std::ranges::find_if(all, [](const auto& one) {
+                 return !one.second.node.empty();
+               })->second.node;
+}
+
+bool holds_for_all(const std::function<bool(const Sighting&)>& condition, Sighting seen) {
+  return condition(seen) &&
+         std::ranges::all_of(std::exchange(seen.parts, {}), [&](const auto& part) {
+           seen.status = part.status;
+           return condition(seen);
+         });
+}
+
+}  // namespace
+
+ConnectorSurvey survey_connectors(const Call& call, bool takes_part) {
+  const std::string asked = call.text("name");
+  auto gathered =
+      call.ask(ConnectorsQuestion{takes_part ? std::string(connector::whole_of(asked)) : asked});
   ConnectorSurvey survey{.missing = std::move(gathered.missing)};
+  std::map<std::string, SeenParts> parts;
   for (auto& [node, statuses] : gathered.replies) {
     for (connector::Status& status : statuses) {
-      Sighting& seen = survey.connectors[status.name];
-      seen.sources.insert(status.source);
+      const std::string name(connector::whole_of(status.name));
+      survey.connectors[name].sources.insert(status.source);
+      PartSighting& seen = parts[name][status.name];
       // Two nodes may claim a connector while the leader changes. The higher `taken` is newer.
       if (seen.node.empty() || std::pair(status.is_owner, status.taken) >
                                    std::pair(seen.status.is_owner, seen.status.taken)) {
-        seen.status = std::move(status);
-        seen.node = node;
+        seen = {std::move(status), node};
       }
     }
+  }
+  for (auto& [name, all] : parts) {
+    add_up(name, all, survey.connectors[name]);
   }
   return survey;
 }
 
-Outcome<Sighting> find_connector(const Call& call) {
-  const ConnectorSurvey survey = survey_connectors(call);
+Outcome<Sighting> find_connector(const Call& call, bool takes_part) {
+  const ConnectorSurvey survey = survey_connectors(call, takes_part);
   if (!survey.connectors.empty()) {
     return survey.connectors.begin()->second;
   }
@@ -44,7 +86,7 @@ Outcome<Sighting> await_connector(const Call& call,
     ConnectorSurvey survey = survey_connectors(call);
     Sighting& seen = survey.connectors[call.text("name")];
     seen.missing = survey.missing;
-    if (condition(seen)) {
+    if (holds_for_all(condition, seen)) {
       return seen;
     }
     if (!call.visits().pause(until)) {
@@ -61,6 +103,12 @@ Outcome<Sighting> await_connector(const Call& call,
 
 std::string session_of_connector(const std::string& name) {
   return std::string(mqtt::kConnectorPrefix) + name;
+}
+
+std::string session_of_part(const Call& call, const std::string& name, std::uint8_t index) {
+  return session_of_connector(name) +
+         connector::suffix_of_part(name, index,
+                                   [&](std::string_view id) { return call.visits().hash_of(id); });
 }
 
 Outcome<std::optional<session::SessionFacts>> stored_connector(const Call& call,

@@ -137,32 +137,54 @@ Outcome<void> ask_parts(const Call& call, ShardReader& shards, std::uint32_t par
   return {};
 }
 
-// Adds what waits in the shard of each group, and in its home on a node that is alone.
-Outcome<void> count_waiting(const Call& call, ShardReader& shards,
-                            std::vector<GroupFacts>& groups) {
-  std::map<std::uint32_t, std::vector<GroupFacts*>> by_part;
-  for (GroupFacts& group : groups) {
-    by_part[call.visits().shard_of(group.filter).value()].push_back(&group);
-    for (std::uint32_t part = call.host().shape().shard_count; part < shards.parts_with_state();
-         ++part) {
-      by_part[part].push_back(&group);
+// Adds what waits in one part of each group, and in its home on a node that is alone. Returns the
+// groups that have this part.
+Outcome<std::vector<GroupFacts*>> count_part(const Call& call, ShardReader& shards,
+                                             const std::vector<GroupFacts*>& groups,
+                                             std::uint8_t index) {
+  const std::uint16_t shard_count = call.host().shape().shard_count;
+  const auto id_of = [&](const GroupFacts& group) {
+    return records::part_of(records::GroupId(call.visits().hash_of(group.filter)), index);
+  };
+  std::map<std::uint32_t, std::vector<GroupFacts*>> by_place;
+  for (GroupFacts* group : groups) {
+    by_place[records::shard_of(id_of(*group), shard_count).value()].push_back(group);
+    for (std::uint32_t home = shard_count; home < shards.parts_with_state(); ++home) {
+      by_place[home].push_back(group);
     }
   }
-  for (const auto& [part, some] : by_part) {
+  std::vector<GroupFacts*> found;
+  for (const auto& [place, some] : by_place) {
     WaitingQuestion question;
     for (const GroupFacts* group : some) {
-      question.groups.push_back(call.visits().hash_of(group->filter));
+      question.groups.push_back(id_of(*group).value());
     }
-    const auto waiting = shards.ask(part, question);
+    const auto waiting = shards.ask(place, question);
     if (!waiting) {
       return fail(waiting.error());
     }
-    for (std::size_t index = 0; index < std::min(some.size(), waiting->size()); ++index) {
-      some[index]->waiting_messages += (*waiting)[index].messages;
-      some[index]->waiting_bytes += (*waiting)[index].bytes;
+    for (std::size_t at = 0; at < std::min(some.size(), waiting->size()); ++at) {
+      some[at]->waiting_messages += (*waiting)[at].messages;
+      some[at]->waiting_bytes += (*waiting)[at].bytes;
+      if (place < shard_count && (*waiting)[at].messages_max > 0) {
+        some[at]->parts = index + 1U;
+        found.push_back(some[at]);
+      }
     }
   }
-  return {};
+  return found;
+}
+
+Outcome<void> count_waiting(const Call& call, ShardReader& shards,
+                            std::vector<GroupFacts>& groups) {
+  Outcome<std::vector<GroupFacts*>> left = std::vector<GroupFacts*>();
+  for (GroupFacts& group : groups) {
+    left->push_back(&group);
+  }
+  for (std::uint8_t index = 0; left && !left->empty() && index < mqtt::kPartsMax; ++index) {
+    left = count_part(call, shards, *left, index);
+  }
+  return left ? Outcome<void>() : fail(left.error());
 }
 
 Outcome<Page<GroupFacts>> list_groups(const Call& call) {

@@ -66,7 +66,7 @@ Outcome<std::vector<session::MessageFacts>> read_retained(const Call& call,
   const Instant until = call.host().now() + kPageTime;
   PageRoom room(limit);
   while (at.front < call.host().shape().front_count && !room.is_full() &&
-         call.host().now() < until) {
+         (read.waits || call.host().now() < until)) {
     const std::size_t before = all.size();
     read.count_max = limit - before;
     read.after = at.after;
@@ -77,6 +77,13 @@ Outcome<std::vector<session::MessageFacts>> read_retained(const Call& call,
         });
     if (!visited) {
       return fail(visited.error());
+    }
+    if (read.waits && all.empty() && !call.visits().pause(until + kChangeTime)) {
+      return problem(kUnavailable,
+                     "No replica has sent a payload. With payload_bytes 0, the list needs none.");
+    }
+    if (read.waits && !all.empty() && !call.visits().pause(until)) {
+      break;
     }
     at.after = has_more ? read.after : "";
     at.front = static_cast<std::uint16_t>(at.front + (has_more ? 0 : 1));
@@ -141,16 +148,23 @@ Outcome<RetainedMessage> show_retained(const Call& call) {
     return problem(kNotFound, "The topic has no retained message.");
   }
   std::optional<RetainedMessage> found;
-  const auto visited = call.visits().front(
-      call.visits().home_of(topic), [&](front::Front& front, front::Turn& turn) {
-        if (const auto message = front.directory(turn).find_retained(topic)) {
-          found = RetainedMessage{session::describe(*message, call.number("payload_bytes")),
-                                  describe_properties(message->properties),
-                                  {}};
-        }
-      });
-  if (!visited) {
-    return fail(visited.error());
+  front::Directory::RetainedRead read{topic};
+  const auto find = [&](front::Front& front, front::Turn& turn) {
+    if (const auto message = front.directory(turn).find_retained(read)) {
+      found = RetainedMessage{session::describe(*message, call.number("payload_bytes")),
+                              describe_properties(message->properties),
+                              {}};
+    }
+  };
+  const Instant until = call.host().now() + kChangeTime;
+  do {
+    if (const auto visited = call.visits().front(call.visits().home_of(topic), find); !visited) {
+      return fail(visited.error());
+    }
+  } while (read.waits && call.visits().pause(until));
+  if (read.waits) {
+    return problem(kUnavailable,
+                   "The topic has a retained message, but no replica has sent its payload.");
   }
   std::vector<Missing> missing;
   call.note_if_behind(missing);

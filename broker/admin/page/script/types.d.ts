@@ -169,7 +169,7 @@ declare namespace Api {
     last_error: string; last_error_milliseconds: number; taken: number; delivered: number;
     waiting: number; dead: number; missing: number; waiting_bytes: number;
     oldest_age_seconds: number; received: number; filtered: number; missing_qos0: number;
-    lag: number; first_id: string; first_topic: string;
+    lag: number; first_id: string; first_topic: string; parts: number;
   }
   interface Tried {
     outcome: string; error: string; topic: string; payload: string;

@@ -36,8 +36,6 @@ struct Selector {
   [[nodiscard]] bool needs_login() const {
     return !user.empty() || !client_id.empty() || !role.empty();
   }
-
- private:
   [[nodiscard]] static bool fits(std::string_view name, std::string_view pattern) {
     if (pattern.ends_with('*')) {
       return !name.empty() && name.starts_with(pattern.substr(0, pattern.size() - 1));

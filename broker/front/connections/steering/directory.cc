@@ -96,10 +96,11 @@ std::optional<std::uint32_t> Directory::count_by_listener(std::uint32_t from,
   return end < slot_count() ? std::optional(end) : std::nullopt;
 }
 
-std::optional<mqtt::Publish> Directory::find_retained(std::string_view topic) {
-  std::string after;
-  static_cast<void>(needs_.retained.read_slice(TenantId(), topic, needs_.now, after));
-  if (needs_.retained.slice().empty()) {
+std::optional<mqtt::Publish> Directory::find_retained(RetainedRead& read) {
+  const auto more =
+      needs_.retained.read_for_operator(read.filter, needs_.now, read.after, read.ticket);
+  read.waits = !more || (*more && needs_.retained.slice().empty());
+  if (read.waits || needs_.retained.slice().empty()) {
     return std::nullopt;
   }
   mqtt::Publish message = mqtt::to_publish(*needs_.retained.slice().front(), needs_.now);
@@ -108,18 +109,27 @@ std::optional<mqtt::Publish> Directory::find_retained(std::string_view topic) {
 }
 
 bool Directory::read_retained(RetainedRead& read, std::vector<session::MessageFacts>& to) {
-  const bool has_more = needs_.retained.read_slice(TenantId(), read.filter, needs_.now, read.after);
+  const std::string before = read.after;
+  const std::optional<bool> has_more =
+      read.payload_bytes_max == 0
+          ? needs_.retained.read_slice(TenantId(), read.filter, needs_.now, read.after)
+          : needs_.retained.read_for_operator(read.filter, needs_.now, read.after, read.ticket);
+  read.waits = !has_more || (*has_more && read.after == before);
+  if (read.waits) {
+    return true;
+  }
   const std::vector<mqtt::MessageRef>& slice = needs_.retained.slice();
   const std::size_t count = std::min(slice.size(), read.count_max);
   for (std::size_t index = 0; index < count; ++index) {
     to.push_back(
         session::describe(mqtt::to_publish(*slice[index], needs_.now), read.payload_bytes_max));
     to.back().retain = true;
+    to.back().payload_bytes = needs_.retained.payload_size(TenantId(), *slice[index]);
   }
   if (count < slice.size()) {
     read.after = to.back().topic;
   }
-  return has_more || count < slice.size();
+  return *has_more || count < slice.size();
 }
 
 // --- one session ---------------------------------------------------------------------------------

@@ -51,11 +51,13 @@ class Directory final : public session::SessionDirectory, private session::Sessi
     std::size_t count_max = 0;
     std::size_t payload_bytes_max = 0;
     std::string after = {};  // The read continues behind this topic.
+    std::uint64_t ticket = 0;
+    bool waits = false;  // Payloads are on their way, and the caller repeats the call.
   };
   // Appends some retained messages whose home is this front. Returns true if more may follow.
   [[nodiscard]] bool read_retained(RetainedRead& read, std::vector<session::MessageFacts>& to);
-  // The result borrows from the message, and is valid until the next read.
-  [[nodiscard]] std::optional<mqtt::Publish> find_retained(std::string_view topic);
+  // The filter is a topic. The result borrows from the message, and is valid until the next read.
+  [[nodiscard]] std::optional<mqtt::Publish> find_retained(RetainedRead& read);
   using LevelsRead = routing::LevelsRead;
   using Levels = routing::RetainedLevels;
   // Reads levels of the topics whose home is this front. Returns nothing if it has to be repeated.

@@ -74,6 +74,28 @@ void GroupStorage::serve(std::uint64_t group, bool has_members) {
   }
 }
 
+void GroupStorage::choose(std::uint64_t group, records::WhenFull when_full) {
+  const auto found = stored_.find(group);
+  if (found == stored_.end() || std::exchange(found->second.when_full, when_full) == when_full) {
+    return;
+  }
+  Stored& stored = found->second;
+  if (stored.session.by != records::Owned()) {
+    tell_choice(stored);
+  } else if (stored.connection == records::ConnectionNumber()) {
+    open(group, stored, true);
+  }
+}
+
+void GroupStorage::tell_choice(const Stored& stored) {
+  if (stored.when_full != records::WhenFull::kUnsaid) {
+    link_->request(
+        stored.session.shard,
+        records::Subscribe{stored.session.by, {{stored.filter, {.when_full = stored.when_full}}}},
+        waiter_of(stored));
+  }
+}
+
 std::uint32_t GroupStorage::opening(std::uint64_t group) const {
   const auto found = stored_.find(group);
   return found == stored_.end() || found->second.session.by == records::Owned()
@@ -126,6 +148,7 @@ void GroupStorage::opened(ShardId shard, const records::Opened& opened) {
   }
   Stored& stored = stored_.at(*group);
   stored.session.by = by;
+  tell_choice(stored);
   if (!std::exchange(stored.is_told, true)) {
     tell_fronts(*group, stored);
   }

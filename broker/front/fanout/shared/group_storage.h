@@ -65,6 +65,8 @@ class GroupStorage {
   // Returns a number that changes each time the group's session is opened. Messages that are
   // offered to members carry this number. Returns 0 if the session is not open.
   [[nodiscard]] std::uint32_t opening(std::uint64_t group) const;
+  // Tells the shard of a stored group what its full queue does.
+  void choose(std::uint64_t group, records::WhenFull when_full);
   // Ends the session of a group that has ended.
   void end(std::uint64_t group);
   // Discards the session of a group that ended with an earlier process.
@@ -115,12 +117,14 @@ class GroupStorage {
     bool is_told = false;                  // All fronts were told to name the group.
     bool has_members = false;
     bool waits_to_open = false;
+    records::WhenFull when_full = records::WhenFull::kUnsaid;  // Each opening repeats it.
     std::vector<GroupBarrier> waiting;
   };
 
   [[nodiscard]] records::ConnectionNumber new_connection();
   void open(std::uint64_t group, Stored& stored, bool goes_on);
   void close(Stored& stored, std::optional<std::uint32_t> expiry_interval_seconds);
+  void tell_choice(const Stored& stored);
   void tell_fronts(std::uint64_t group, Stored& stored);
   void answer_waiting(Stored& stored);
   void say(std::uint64_t group, records::Ack ack);

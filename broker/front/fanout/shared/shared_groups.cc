@@ -109,6 +109,12 @@ void SharedGroups::update(const ShareUpdate& update, Instant now) {
       needs_.group_storage.store(group->id, group->tenant, group->text, false);
       serve(*group);
       return;
+    case Kind::kRefuse:
+    case Kind::kDropOldest:
+      needs_.group_storage.choose(group->id, update.kind == Kind::kRefuse
+                                                 ? records::WhenFull::kRefuse
+                                                 : records::WhenFull::kDropOldest);
+      return;
     case Kind::kLeave:
       group->members.leave(update.member);
       serve(*group);

@@ -97,6 +97,15 @@ void SharedSubscriptions::keep(SessionSlot& slot, std::uint16_t share) {
   mailroom_->control(home(group), ShareUpdate{.kind = Kind::kKeep, .group = group});
 }
 
+void SharedSubscriptions::choose(SessionSlot& slot, std::uint16_t share,
+                                 records::WhenFull when_full) {
+  if (when_full != records::WhenFull::kUnsaid) {
+    const std::uint64_t group = slot.session.shares.at(share).group;
+    const Kind kind = when_full == records::WhenFull::kRefuse ? Kind::kRefuse : Kind::kDropOldest;
+    mailroom_->control(home(group), ShareUpdate{.kind = kind, .group = group});
+  }
+}
+
 void SharedSubscriptions::session_ends(SessionSlot& slot) {
   if (slot.session.shares.empty()) {
     return;

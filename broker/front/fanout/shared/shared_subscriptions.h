@@ -53,6 +53,8 @@ class SharedSubscriptions {
   // Asks the home to store the group's messages in a shard, because a persistent session takes them
   // at QoS 1 or 2.
   void keep(SessionSlot& slot, std::uint16_t share);
+  // On a single node, tells the home what the member asks of the group's full queue.
+  void choose(SessionSlot& slot, std::uint16_t share, records::WhenFull when_full);
   // Returns the session's messages to their groups. The session then leaves the groups one by one.
   void session_ends(SessionSlot& slot);
 

@@ -105,7 +105,9 @@ void GroupExchange::take_other(Publish publish) {
 
 records::LaneSequence GroupExchange::send(Publish publish, const records::GroupHint::Member* member,
                                           std::string_view filter) {
-  needs_.storage.payloads().intake().shorten(publish.record);  // The copy below is short then.
+  // The copy below is short then.
+  needs_.storage.payloads().intake().shorten(publish.record,
+                                             member != nullptr ? member->shard : publish.shard);
   BigEndianReader reader(as_bytes(publish.record));
   records::MessageRecord message = records::take_record(reader).value();
   Bytes named;
@@ -130,7 +132,7 @@ void GroupExchange::append(Publish publish) {
     needs_.router.to_fronts().tell(publish.from, Refused{publish.token, Refusal::kUnavailable});
     return;
   }
-  needs_.storage.payloads().intake().shorten(publish.record);
+  needs_.storage.payloads().intake().shorten(publish.record, publish.shard);
   ShardClient& client = needs_.shards.known().at(publish.shard).client();
   needs_.leases.lane_guard().guard(client.lane(), publish);
   client.append_to_lane(std::move(publish), now_, needs_.router.to_fronts());

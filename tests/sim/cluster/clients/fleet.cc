@@ -42,22 +42,14 @@ bool Fleet::act(const Line& line) {
           .order(Line{0, "subscribe", {"", line.word(0)}}.with("qos"));
     }
   } else if (line.verb == "connector") {
-    connector_.emplace(line.word(0), line.has("qos0"), history_.plan.seed);
-    connector_->watcher = [this](mqtt::Sender sender, ByteView packet) {
-      if (trace_.readable()) {
-        trace_.say(history_.now, "the connector {} {}",
-                   sender == mqtt::Sender::kClient ? "->" : "<-",
-                   packet_text(frames_of(packet).at(0),
-                               {.version = mqtt::ProtocolVersion::k5_0, .sender = sender}));
-      }
-    };
-    history_.connector = {line.word(0), bit(history_.shard_of(SimConnector::client_id())),
-                          line.has("qos0")};
-  } else if (line.verb == "target" && connector_) {
+    add_connector(line);
+  } else if (line.verb == "target" && !parts_.empty()) {
     using enum SimConnector::Target;
     const std::string& how = line.word(0);
-    connector_moves_ = how == "moves";
-    connector_->set_target(how == "rejects" ? kRejects : (how == "fails" ? kFails : kAccepts));
+    for (Part& part : parts_) {
+      part.moves = how == "moves";
+      part.connector.set_target(how == "rejects" ? kRejects : (how == "fails" ? kFails : kAccepts));
+    }
   } else {
     return line.verb == "target";
   }
@@ -98,8 +90,8 @@ void Fleet::gather(Bits places) {
       client.drop();
     }
   }
-  if (connector_) {
-    connector_->set_target(SimConnector::Target::kAccepts);
+  for (Part& part : parts_) {
+    part.connector.set_target(SimConnector::Target::kAccepts);
   }
 }
 
@@ -108,7 +100,7 @@ void Fleet::tick() {
     attend(client);
     client.exchange();
   }
-  if (connector_) {
+  if (!parts_.empty()) {
     attend_connector();
   }
   if (backup_) {
@@ -127,18 +119,41 @@ void Fleet::attend(SimClient& client) {
   }
 }
 
+void Fleet::add_connector(const Line& line) {
+  const auto count = static_cast<std::uint8_t>(line.number("parts", 1));
+  Bits shards = 0;
+  for (std::uint8_t index = 0; index < count; ++index) {
+    SimConnector& connector =
+        parts_.emplace_back(line, mqtt::Part{index, count}, history_.plan.seed).connector;
+    connector.watcher = [this, index](mqtt::Sender sender, ByteView packet) {
+      if (trace_.readable()) {
+        trace_.say(history_.now, "the connector's part {} {} {}", index,
+                   sender == mqtt::Sender::kClient ? "->" : "<-",
+                   packet_text(frames_of(packet).at(0),
+                               {.version = mqtt::ProtocolVersion::k5_0, .sender = sender}));
+      }
+    };
+    shards |= bit(history_.shard_of(connector.client_id()));
+  }
+  history_.connector = {line.word(0), shards, line.has("qos0")};
+}
+
 void Fleet::attend_connector() {
-  if (std::exchange(connector_moves_, false) || (!connector_->connected() && chance_.one_in(10))) {
-    if (const Machine* machine = choose(chance_)) {
-      trace_.say(history_.now, "the connector starts at node {}", machine->place);
-      connector_place_ = machine->place;
-      connector_->start(*machine->node);
+  for (Part& part : parts_) {
+    if (std::exchange(part.moves, false) || (!part.connector.connected() && chance_.one_in(10))) {
+      if (const Machine* machine = choose(chance_)) {
+        trace_.say(history_.now, "{} starts at node {}", part.connector.client_id(),
+                   machine->place);
+        part.place = machine->place;
+        part.connector.start(*machine->node);
+      }
+    }
+    if (brokers_.at(part.place).moves()) {
+      part.connector.exchange();
     }
   }
-  if (brokers_.at(connector_place_).moves()) {
-    connector_->exchange();
-  }
-  if (history_.connector->subscribed == kNever && connector_->is_subscribed()) {
+  if (history_.connector->subscribed == kNever &&
+      std::ranges::all_of(parts_, [](const Part& one) { return one.connector.is_subscribed(); })) {
     history_.connector->subscribed = history_.stamp();
   }
 }
@@ -189,8 +204,10 @@ void Fleet::node_ends(const Machine& machine) {
   for (SimClient& client : clients_) {
     client.node_ends(machine);
   }
-  if (connector_ && connector_place_ == machine.place) {
-    connector_->process_ended();
+  for (Part& part : parts_) {
+    if (part.place == machine.place) {
+      part.connector.process_ended();
+    }
   }
   if (backup_) {
     backup_->process_ended(machine.place);
@@ -204,13 +221,16 @@ std::string Fleet::look_at_waits() const {
       return client.name() + (client.online() ? " waits for answers" : " is not accepted");
     }
   }
-  return connector_ && !connector_->idle() ? "the connector does not finish" : "";
+  return std::ranges::all_of(parts_, [](const Part& one) { return one.connector.idle(); })
+             ? ""
+             : "the connector does not finish";
 }
 
 void Fleet::close_books() {
-  if (connector_) {
-    history_.connector->stored = connector_->stored();
-    outcome_.find("wrong-connector", connector_->complaint());
+  for (const Part& part : parts_) {
+    history_.connector->stored.insert(part.connector.stored().begin(),
+                                      part.connector.stored().end());
+    outcome_.find("wrong-connector", part.connector.complaint());
   }
 }
 

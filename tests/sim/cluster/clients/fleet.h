@@ -33,6 +33,7 @@ class Fleet {
  private:
   void act(const Line& line, SimClient& client);
   void attend(SimClient& client);
+  void add_connector(const Line& line);
   void attend_connector();
   void attend_backup();
   // Returns a node that listens, if possible not at the places `but`. Returns null if there is
@@ -46,9 +47,14 @@ class Fleet {
   sim::Chance chance_{~history_.plan.seed};
   std::optional<Bits> gathers_at_;
   std::deque<SimClient> clients_;
-  std::optional<SimConnector> connector_;
-  std::size_t connector_place_ = 0;
-  bool connector_moves_ = false;
+  struct Part {
+    Part(const Line& line, mqtt::Part part, std::uint64_t seed)
+        : connector(line.word(0), line.has("qos0"), part, seed) {}
+    SimConnector connector;
+    std::size_t place = 0;
+    bool moves = false;
+  };
+  std::deque<Part> parts_;  // Those of the connector.
   std::optional<SimBackup> backup_;
   Backup begun_backup_;
 };

@@ -55,8 +55,11 @@ struct SimConnector::Link {
   Instant letters_due = Instant::min();
 };
 
-SimConnector::SimConnector(std::string filter, bool queues_qos0, std::uint64_t seed)
-    : chance_(seed) {
+SimConnector::SimConnector(std::string filter, bool queues_qos0, mqtt::Part part,
+                           std::uint64_t seed)
+    : chance_(seed + part.index) {
+  definition_.part = part;
+  definition_.part_suffix = part.index == 0 ? "" : "." + std::to_string(part.index);
   definition_.queue_qos0 = queues_qos0;
   definition_.name = kSimConnectorName;
   definition_.out.push_back(std::move(filter));
@@ -66,10 +69,6 @@ SimConnector::SimConnector(std::string filter, bool queues_qos0, std::uint64_t s
 }
 
 SimConnector::~SimConnector() = default;
-
-std::string SimConnector::client_id() {
-  return std::string(mqtt::kConnectorPrefix).append(kSimConnectorName);
-}
 
 bool SimConnector::is_subscribed() const { return connected() && link_->session.is_subscribed(); }
 
@@ -200,6 +199,9 @@ void SimConnector::answer_batch() {
 void SimConnector::check_message(const connector::Outgoing& message) {
   const std::string id(message.id);
   const std::string payload(as_text(message.publish.payload));
+  if (!definition_.part.takes(message.publish.topic.text())) {
+    complain("gets " + payload.substr(0, 20) + " in a part that does not have its topic");
+  }
   const std::string& known = payload_of_id_.try_emplace(id, payload).first->second;
   if (known != payload) {
     complain("has the id " + id + " for " + known.substr(0, 20) + " and " + payload.substr(0, 20));

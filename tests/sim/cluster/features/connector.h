@@ -1,5 +1,5 @@
-// A SimConnector drives the real session of a connector as broker/connector/runner does, and
-// models its target. It needs feature level 3.
+// A SimConnector drives the real session of a connector, or of one part, as broker/connector/runner
+// does, and models its target. It needs feature level 3.
 #pragma once
 
 #include <cstdint>
@@ -24,9 +24,9 @@ class SimConnector {
     kRejects,  // The messages become dead letters.
   };
 
-  SimConnector(std::string filter, bool queues_qos0, std::uint64_t seed);
+  SimConnector(std::string filter, bool queues_qos0, mqtt::Part part, std::uint64_t seed);
   ~SimConnector();
-  [[nodiscard]] static std::string client_id();
+  [[nodiscard]] std::string client_id() const { return definition_.session_id(); }
 
   // Cuts an earlier connection, and begins with fresh memory. A node that stops refuses it.
   void start(testkit::FrontWorld& node);

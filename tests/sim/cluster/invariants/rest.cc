@@ -66,9 +66,10 @@ std::map<std::string, Bits> stored_routes(Brokers& brokers, const History& histo
   }
   const auto add = [&](const records::RouteTold& route) {
     for (auto& [topic, shards] : routes) {
-      const bool is_plain =
-          (route.tenant == TenantId() || route.tenant == routing::toggle_clean(TenantId())) &&
-          !route.filter.starts_with("$share/");
+      const TenantId tenant = routing::without_part(route.tenant);
+      const bool is_plain = (tenant == TenantId() || tenant == routing::toggle_clean(TenantId())) &&
+                            routing::part_in(route.tenant).takes(topic) &&
+                            !route.filter.starts_with("$share/");
       shards |= is_plain && matches(route.filter, topic) ? bit(route.shard.value()) : 0;
     }
   };

@@ -13,6 +13,7 @@ bool has_cause_to_refuse(const History& history, const Message& message, const A
                          Instant until) {
   const Period period{attempt.sent, until};
   if ((message.retain && !message.removes && history.plan.line.has("retained")) ||
+      (message.topic == kSharedTopic && history.plan.line.has("refuses")) ||
       history.feels(Trouble::kFullDisk, period)) {
     return true;
   }

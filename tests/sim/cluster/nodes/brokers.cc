@@ -207,6 +207,14 @@ void Brokers::start(Machine& machine) {
   if (retained_max_ > 0) {
     options.retained.messages_max = machine.chance.below(retained_max_ + 1);
   }
+  if (plan_.line.has("parts") || plan_.line.has("refuses")) {
+    const std::size_t most = plan_.line.number("parts", 1);
+    const std::size_t parts =
+        plan_.line.has("mixed") ? 1 + (machine.place + machine.lives) % most : most;
+    options.group_rules = {
+        {"$share/*", static_cast<std::uint8_t>(parts),
+         plan_.line.has("refuses") ? records::WhenFull::kRefuse : records::WhenFull::kUnsaid}};
+  }
   options.space_is_low = &machine.space_is_low;
   options.policy = machine.policy;
   options.process = &process;

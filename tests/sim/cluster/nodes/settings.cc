@@ -55,6 +55,9 @@ testkit::WorldOptions front_options_of(const Plan& plan, const Script& script) {
   if (plan.line.has("beat")) {
     options.beat = {front::BeatMode::kFixed, plan.line.time("beat")};
   }
+  if (plan.line.has("cache")) {
+    options.retained.cache_bytes = plan.line.number("cache");
+  }
   for (const Line& line : script) {
     if (line.verb == "client" && line.has("queue")) {
       options.queue_rules.push_back(

@@ -20,6 +20,7 @@ class Traffic {
       introduce(name);
     }
     add_backends();
+    add_group();
     draft_.add(opening_, "await", {"all"});
     for (std::size_t left = 70; left > 0; --left) {
       const std::string name = kNames.at(draft_.below(kNames.size()));
@@ -28,9 +29,40 @@ class Traffic {
     for (const Draft::Storm& storm : draft_.storms) {
       accompany(storm);
     }
+    if (draft_.one_in(3)) {
+      shrink_cache();
+    }
   }
 
  private:
+  // Only a payload of some size leaves the memory.
+  void shrink_cache() {
+    draft_.head().with("cache", draft_.pick<std::size_t>({1, 1, 300, 3'000}));
+    for (Line& line : draft_.lines) {
+      if (line.verb == "publish" && (line.has("retain") || line.has("mixed")) &&
+          !line.has("empty") && !line.has("size")) {
+        line.with("size", draft_.pick<std::size_t>({40, 40, 300}));
+      }
+    }
+  }
+
+  void add_group() {
+    if (has_group_ && draft_.one_in(2)) {
+      draft_.head().with("parts", 2 + draft_.below(4)).with("mixed", draft_.maybe(2));
+    }
+    if (!group_refuses_) {
+      return;
+    }
+    draft_.head().with("refuses");
+    for (const char* name : {"m", "n"}) {
+      draft_.add(opening_, "client", {name})
+          .with("queue", 4 + draft_.below(20))
+          .with("window", 1 + draft_.below(8));
+      draft_.add(opening_, "subscribe", {name, "$share/g/share/#"}).with("qos", 1);
+      draft_.add(opening_ + kOpening + draft_.below(500), "leave", {name}).with("for", 4'000);
+    }
+  }
+
   std::size_t any_time() { return opening_ + kOpening + draft_.below(draft_.length); }
 
   void introduce(const std::string& name) {
@@ -74,9 +106,9 @@ class Traffic {
       draft_.add(opening_, "subscribe", {"letters", "$dead/#"}).with("qos", 1);
     }
     if (has_connector) {
-      const bool may_queue_qos0 = draft_.plan().level >= level_of(membership::Feature::kQueuedQos0);
       draft_.add(opening_, "connector", {"t/1"})
-          .with("qos0", may_queue_qos0 && draft_.one_in(2) ? 1 : 0);
+          .with("qos0", has_level_4_ && draft_.one_in(2) ? 1 : 0)
+          .with("parts", has_level_4_ ? 1 + draft_.maybe(2, 3) : 1);
       for (int left = 4; left > 0; --left) {
         const std::size_t at = any_time();
         draft_.add(at, "target", {draft_.pick({"accepts", "fails", "rejects", "moves"})});
@@ -98,7 +130,7 @@ class Traffic {
   }
 
   void subscribe(const std::string& name, std::size_t at) {
-    if (has_group_ && name != "e" && draft_.one_in(2)) {
+    if (has_group_ && !group_refuses_ && name != "e" && draft_.one_in(2)) {
       draft_.add(at, "subscribe", {name, "$share/g/share/#"}).with("qos", 1 + kept_qos_[name] % 2);
       return;
     }
@@ -230,6 +262,8 @@ class Traffic {
   const bool has_qos_0_ = draft_.one_in(2);
   const bool has_memory_ = draft_.one_in(6);
   const bool has_queue_ = draft_.one_in(4);
+  const bool has_level_4_ = draft_.plan().level >= level_of(membership::Feature::kParts);
+  const bool group_refuses_ = has_group_ && has_level_4_ && draft_.one_in(4);
   std::map<std::string, std::size_t> will_qos_;
   std::map<std::string, std::size_t> kept_qos_;
 };

@@ -60,9 +60,11 @@ namespace {
 // A misspelt name would leave its fault out silently.
 std::string known_name(const std::string& name) {
   static constexpr std::string_view kNumberNames =
-      " batch_delay batches beat chunks clean count delay drop edges empty every expiry for former "
+      " batch_delay batches beat cache chunks clean count delay drop edges empty every expiry for "
+      "former "
       "frame_delay frames groups guest keep_alive lazy letters level made memory mixed most narrow "
-      "no_local nodes noticed once oneway outdated partners patience pieces planned qos qos0 queue "
+      "no_local nodes noticed once oneway outdated partners parts patience pieces planned qos qos0 "
+      "queue "
       "recopy refuses retain retained room row seed shards short_logs size skew skip socket some "
       "spread stays stream sync threads tick tight to_one unfounded v3 will will_delay will_qos "
       "will_retain window workers write zones ";
