@@ -169,7 +169,7 @@ struct Front::Parts {
   SubscribeFlow subscribe_flow;
   DurableExchange durable;
   PublishOrder publish_order{{settings, connections, leases, shards.ordered(), pending_acks,
-                              lifecycle, link, wire, forwarding.qos0_queues()}};
+                              lifecycle, link, wire, forwarding.qos0_queues(), pending_retained}};
   PublishFlow publish_flow;
   LargePublishes large_publishes;
   AckFlow ack_flow;

@@ -88,6 +88,9 @@ bool PublishOrder::holds_publish(Connection& connection, const mqtt::Frame& fram
     // This RETAIN message is kept after the client's earlier ones, so it must not arrive before
     // them.
     waits = waits_for_acks(connection, last_of(Table::kAtLeastOnce, hash).ordered);
+    if (!waits && needs_.link.is_clustered() && !needs_.settings.shards.has_versions) {
+      last_of(Table::kExactlyOnce, hash).unstamped = ++count_;
+    }
   }
   connection.waits_for_shards = connection.waits_for_shards && waits;
   return waits;
@@ -101,11 +104,25 @@ bool PublishOrder::waits_for_other_qos(const Connection& connection, const mqtt:
     return false;
   }
   if (qos_of(frame) == mqtt::Qos::kExactlyOnce) {
-    return waits_for_acks(connection, last_of(Table::kAtLeastOnce, hash).ordered);
+    return waits_for_acks(connection, last_of(Table::kAtLeastOnce, hash).ordered) ||
+           waits_for_unstamped(connection, last_of(Table::kExactlyOnce, hash));
   }
   Last exchanges = last_of(Table::kExactlyOnce, hash);
   return has_open_exchange(*connection.slot()) &&
          waits_for_exchanges(connection, exchanges, false, now);
+}
+
+// A value at QoS 0 may wait in its lane, which a publish at QoS 2 does not pass. Only a stamp would
+// keep it from replacing the later value (P-28).
+bool PublishOrder::waits_for_unstamped(const Connection& connection, const Last& last) {
+  if (last.unstamped <= stored_ || needs_.pending_retained.empty()) {
+    return false;
+  }
+  needs_.pending_retained.then([this, id = connection.id, count = count_] {
+    stored_ = std::max(stored_, count);
+    resume(id);
+  });
+  return true;
 }
 
 bool PublishOrder::holds_subscription(Connection& connection, const mqtt::Frame& frame,

@@ -21,6 +21,7 @@
 #include "broker/front/shards/held_leases.h"
 #include "broker/front/shards/ordered_publishes.h"
 #include "broker/front/shards/pending_acks.h"
+#include "broker/front/shards/pending_retained.h"
 #include "broker/mqtt/frame.h"
 
 namespace godwit::front {
@@ -37,6 +38,7 @@ class PublishOrder {
     ShardLink& link;
     Wire& wire;
     Qos0Queues& qos0_queues;
+    PendingRetained& pending_retained;
   };
   explicit PublishOrder(const Needs& needs) : needs_(needs) {}
 
@@ -64,6 +66,7 @@ class PublishOrder {
   struct Last {
     std::uint64_t direct = 0;
     std::uint64_t ordered = 0;
+    std::uint64_t unstamped = 0;  // A retained value at QoS 0, below feature level 4.
   };
   enum class Table : std::uint8_t {
     kAtLeastOnce,  // It has the numbers of PendingAcks; the other has those of `count_`.
@@ -82,11 +85,13 @@ class PublishOrder {
   [[nodiscard]] Last& last_of(Table table, std::size_t hash);
   [[nodiscard]] Last& last_exchange_of(const Connection& connection);  // On any topic.
   [[nodiscard]] bool is_a_shard_down(Instant now) const;
+  [[nodiscard]] bool waits_for_unstamped(const Connection& connection, const Last& last);
   void resume(ConnectionId id);
 
   Needs needs_;
   std::array<std::vector<Last>, 2> tables_;  // Each is empty until it is used.
   std::uint64_t count_ = 0;
+  std::uint64_t stored_ = 0;  // The values without a stamp are stored up to this count.
   std::vector<ConnectionId> without_room_;  // These wait while OrderedPublishes is full.
 };
 
