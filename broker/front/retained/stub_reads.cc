@@ -112,7 +112,8 @@ bool StubReads::resolve(TenantId tenant, mqtt::MessageRef& message, const Stub& 
   } else if (!has_none && is_of(record, *message, stub.print)) {
     message = routing::with_payload(*message, record.payload);
   } else if (is_same && stub.found && stub.found->is_as_far &&
-             ((has_none && present->expiry_interval_seconds()) || is_stuck(present, now))) {
+             ((has_none && link_.is_clustered() && present->expiry_interval_seconds()) ||
+              is_stuck(present, now))) {
     // A shard tells nobody of an expiry, and its time may be ahead of that of the stub.
     message = has_none ? mqtt::MessageRef() : mqtt::MessageRef::make(to_publish(record, {}), now);
     store_.set(tenant, has_none ? present : message, true);
