@@ -8,6 +8,7 @@ from connectors.harness import ConnectorTest, connector
 from connectors.targets.webhook import Webhook
 from connectors.traffic import Publisher, number_of
 from kit import mqtt_packets as mqtt
+from kit.broker import run
 
 KEPT = {"clean": False, "properties": {"session_expiry_interval": 3600}}
 GROUP = "$share/g/telemetry/#"
@@ -135,6 +136,19 @@ class Groups(ConnectorTest):
         second.expect_past_messages(mqtt.SUBACK)
         self.godwit.ctl("sessions", "end", "first")
         self.expect_all(second, range(1000))
+
+    def test_a_single_node_has_the_whole_backlog_of_a_backup(self):
+        self.godwit = self.start_godwit(group(6), 3)
+        self.member("worker", GROUP).disconnect()
+        self.godwit.publish(readings(range(1000)))
+        file, cluster = str(self.make_folder() / "backup"), self.godwit.nodes[0].folder
+        self.godwit = self.make_godwit()
+        for command, folder in (("backup", cluster), ("restore", self.godwit.nodes[0].folder)):
+            done = run(command, file, "--directory", str(folder))
+            self.assertEqual(done.returncode, 0, done.stderr)
+        self.godwit.start()
+        self.assertEqual(self.listed(), (1, 1000))
+        self.expect_all(self.member("worker"), range(1000))
 
     def test_parts_share_the_limit_and_refuse_if_a_table_says_so(self):
         self.godwit = self.start_godwit("[limits]\nqueue_messages_max = 3000\n" + group(3, 'when_full = "refuse"\n'), 3)

@@ -46,7 +46,7 @@ TEST_F(Level4Codec, refuses_an_unknown_flag_in_the_third_byte) {
   message_.version = 1;
   Bytes bytes;
   append_record(bytes, message_);
-  bytes.at(12) |= std::byte{0x10};
+  bytes.at(12) |= std::byte{0x20};
   BigEndianReader reader(bytes);
   EXPECT_FALSE(take_record(reader).has_value());
 }

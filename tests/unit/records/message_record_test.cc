@@ -78,12 +78,14 @@ TEST(MessageRecord, names_groups_beside_its_subscribers_or_alone) {
   const Bytes bytes = record({.topic = mqtt::TopicName::from_checked("a")});
   Bytes ids;
   add_group(ids, GroupId(7));
-  add_group(ids, GroupId(9));
+  add_group(ids, part_of(GroupId(900), mqtt::kPartsMax - 1));
   const std::string named = with_groups(as_text(bytes), GroupList(ids));
   BigEndianReader reader(as_bytes(named));
   const MessageRecord message = take_record(reader).value();
-  EXPECT_TRUE(message.groups.contains(GroupId(9)));
+  EXPECT_TRUE(message.groups.contains(GroupId(7)));
   EXPECT_FALSE(message.groups.contains(GroupId(8)));
+  EXPECT_TRUE(message.groups.contains(GroupId(900)));
+  EXPECT_FALSE(message.groups.contains(GroupId(899)));
   EXPECT_FALSE(message.is_for_groups_only);
   EXPECT_EQ(with_groups(named, GroupList()), as_text(bytes));
   const std::string alone = for_group_only(named, GroupId(8));
