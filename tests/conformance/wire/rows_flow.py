@@ -117,7 +117,7 @@ def other_packets_are_answered_while_the_quota_is_used_up(server):
 
 @row("E-054")
 def a_client_of_3_1_1_that_never_acknowledges_is_sent_so_many_at_most(server):
-    client = server.subscriber("a", version=V311, qos=1)
+    client = server.subscriber("a", version=V311, qos=1, keep_alive=0)  # It is silent for 1,200 commits.
     publisher = server.connect("publisher")
     for number in range(1200):
         publisher.send(publish(server.topic("a"), b"%d" % number, 1, 1))
