@@ -6,6 +6,7 @@ target_sources(
   PRIVATE
     load/account.cc
     load/connect_rate.cc
+    load/devices.cc
     load/durable.cc
     load/durable_receive.cc
     load/durable_report.cc

@@ -64,6 +64,11 @@ verb_bench() {
       step "the work of a node" "the lines above say which cluster has failed, and why" \
         "$PYTHON" tests/bench/node_work.py --godwit "$RELEASE_BINARY" "${@:2}"
       ;;
+    large)
+      configure_and_compile release godwit godwit_load
+      step "the large run" "the last line above says what has failed" \
+        "$PYTHON" tests/bench/large_run.py --godwit "$RELEASE_BINARY" "${@:2}"
+      ;;
     groups)
       configure_and_compile release godwit godwit_load
       step "shared groups" "the lines above say which program has failed, and why" \

@@ -14,7 +14,7 @@ from bench.harness import procfs
 FAULTS = (
     "lost", "duplicates", "reordered", "misrouted", "damaged", "refused", "unknown_answers",
     "unanswered", "duplicate_flags", "connect_errors", "refused_filters", "disconnects",
-    "sessions_lost", "reused_ids",
+    "sessions_lost", "reused_ids", "cut_off", "pings_unanswered",
 )
 SECURE = {"tls", "wss"}
 LIMIT_SECONDS = 120

@@ -60,6 +60,7 @@ void Fleet::start(Connection& connection) {
     const int port = ports[(connection.index + shift + connection.starts++) % ports.size()];
     door = make_door(options_, static_cast<std::uint32_t>(port), door.transport);
   }
+  connection.port = door.port;
   connection.layer = layers_.make(door.transport, door.port);
   if (transport_.open(connection, door.address, started_++)) {
     return;
@@ -107,7 +108,8 @@ void Fleet::on_connected(Connection& connection) {
       options_.own_users == 0 ? options_.user : options_.user + std::to_string(connection.index);
   append_connect(connection.output, {options_.protocol, client_id, user, options_.password,
                                      kept_seconds(connection.role),
-                                     static_cast<std::uint16_t>(options_.receive_maximum)});
+                                     static_cast<std::uint16_t>(options_.receive_maximum), nullptr,
+                                     static_cast<std::uint16_t>(options_.keep_alive_seconds)});
   mark_dirty(connection);
 }
 

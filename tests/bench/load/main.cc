@@ -10,6 +10,7 @@
 #include <string>
 
 #include "tests/bench/load/connect_rate.h"
+#include "tests/bench/load/devices.h"
 #include "tests/bench/load/durable.h"
 #include "tests/bench/load/idle.h"
 #include "tests/bench/load/layer_factory.h"
@@ -56,6 +57,8 @@ bool run(const Options& options) {
       return godwit::bench::Durable(options).run();
     case Mode::kStorm:
       return godwit::bench::Storm(options).run();
+    case Mode::kDevices:
+      return godwit::bench::Devices(options).run();
   }
   return false;
 }

@@ -28,7 +28,7 @@ constexpr std::size_t kHelpColumn = 24;
 // The window stays far below the 65,535 packet ids, so that an id is never used twice at a time.
 constexpr std::array<Row, 31> kRows{{
     {"--mode", &Options::mode_name, 0, 0,
-     "pubsub, idle, connrate, retain, fetch, durable, drain or storm"},
+     "pubsub, idle, connrate, retain, fetch, durable, drain, storm or devices"},
     {"--topology", &Options::topology_name, 0, 0, "pairs, fanout, fanin, shared, split or wild"},
     {"--host", &Options::host, 0, 0, "IPv4 address of the broker"},
     {"--port", &Options::port, 1, 65535, "port of the broker"},
@@ -54,9 +54,9 @@ constexpr std::array<Row, 31> kRows{{
     {"--drain", &Options::drain_seconds, 0.05, 600, "silence after which the rest is lost"},
     {"--stall", &Options::stall_seconds, 0.1, 600, "silence a closed loop forgives"},
     {"--limit", &Options::limit_seconds, 1, 3600, "end by itself after so many seconds"},
-    {"--connections", &Options::connections, 1, 200000, "idle, storm: clients"},
+    {"--connections", &Options::connections, 1, 200000, "idle, storm, devices: clients"},
     {"--subscriptions", &Options::subscriptions_per_connection, 0, 100000,
-     "idle, connrate: of each"},
+     "idle, connrate, devices: of each"},
     {"--concurrency", &Options::concurrency, 1, 10000, "handshakes at a time"},
     {"--hold", &Options::hold_seconds, 0, 3600, "idle: seconds; 0: until stdin ends"},
     {"--expect", &Options::expect, 0, kMany, "fetch, storm: messages to wait for"},
@@ -94,12 +94,14 @@ constexpr std::array<Row, 5> kKeptRows{{
      "kept sessions and retained messages end so many seconds after the start"},
 }};
 
-// These options are for storms, in which --rate counts connects.
-constexpr std::array<Row, 4> kStormRows{{
+// These options are for devices, and for storms, in which --rate counts connects.
+constexpr std::array<Row, 5> kStormRows{{
     {"--ports", &Options::port_list, 0, 0, "clients spread over these, and retry at the next"},
     {"--crossed", &Options::crossed, 0, 1, "1: pairs use every combination of two --ports"},
     {"--own-users", &Options::own_users, 0, 1, "1: each client adds its number to --user"},
     {"--receive-maximum", &Options::receive_maximum, 0, 65535, "MQTT 5; 0: no limit"},
+    {"--keep-alive", &Options::keep_alive_seconds, 1, 65535,
+     "devices: seconds; each publishes once in two"},
 }};
 
 constexpr std::array<std::span<const Row>, 5> kTables{kRows, kWildRows, kTransportRows, kKeptRows,
@@ -223,7 +225,7 @@ std::string resolve_kept(Options& options) {
 }
 
 std::string resolve(Options& options) {
-  static constexpr std::array<std::pair<std::string_view, Mode>, 8> kModes{
+  static constexpr std::array<std::pair<std::string_view, Mode>, 9> kModes{
       {{"pubsub", Mode::kPubSub},
        {"idle", Mode::kIdle},
        {"connrate", Mode::kConnectRate},
@@ -231,7 +233,8 @@ std::string resolve(Options& options) {
        {"fetch", Mode::kFetch},
        {"durable", Mode::kDurable},
        {"drain", Mode::kDrain},
-       {"storm", Mode::kStorm}}};
+       {"storm", Mode::kStorm},
+       {"devices", Mode::kDevices}}};
   static constexpr std::array<std::pair<std::string_view, Topology>, 6> kTopologies{
       {{"pairs", Topology::kPairs},
        {"fanout", Topology::kFanout},
@@ -263,6 +266,9 @@ std::string resolve(Options& options) {
   const bool counts = options.mode == Mode::kConnectRate || options.mode == Mode::kRetain;
   if (counts && options.count == 0) {
     return "--count is needed in this mode";
+  }
+  if ((options.mode == Mode::kDevices) != (options.keep_alive_seconds > 0)) {
+    return "--keep-alive and --mode devices need each other";
   }
   if (std::string wrong = resolve_kept(options); !wrong.empty()) {
     return wrong;

@@ -7,7 +7,17 @@
 
 namespace godwit::bench {
 
-enum class Mode { kPubSub, kIdle, kConnectRate, kRetain, kFetch, kDurable, kDrain, kStorm };
+enum class Mode {
+  kPubSub,
+  kIdle,
+  kConnectRate,
+  kRetain,
+  kFetch,
+  kDurable,
+  kDrain,
+  kStorm,
+  kDevices
+};
 enum class Topology { kPairs, kFanout, kFanin, kShared, kSplit, kWild };
 enum class TransportKind { kTcp, kTls, kWs, kWss };
 // Decides whether a publisher's TLS record or WebSocket frame holds all packets of a turn, or one.
@@ -51,6 +61,7 @@ struct Options {
   std::uint32_t crossed = 0;
   std::uint32_t own_users = 0;
   std::uint32_t receive_maximum = 0;
+  std::uint32_t keep_alive_seconds = 0;  // Only devices ping.
   std::uint32_t qos = 0;
   std::uint32_t payload_bytes = 64;
   std::uint32_t publishers = 1;

@@ -5,13 +5,16 @@
 
 namespace godwit::bench {
 
-bool input_ended() {
+Input read_input() {
   pollfd standard_input{STDIN_FILENO, POLLIN, 0};
   if (::poll(&standard_input, 1, 0) <= 0) {
-    return false;
+    return Input::kNothing;
   }
   char byte = 0;
-  return ::read(STDIN_FILENO, &byte, 1) <= 0;
+  if (::read(STDIN_FILENO, &byte, 1) <= 0) {
+    return Input::kEnded;
+  }
+  return byte == '\n' ? Input::kLine : Input::kNothing;
 }
 
 }  // namespace godwit::bench

@@ -3,7 +3,10 @@
 
 namespace godwit::bench {
 
-// This function never waits. It reads and drops any input, one byte per call.
-[[nodiscard]] bool input_ended();
+enum class Input { kNothing, kLine, kEnded };
+
+// These functions never wait. They read one byte per call.
+[[nodiscard]] Input read_input();
+[[nodiscard]] inline bool input_ended() { return read_input() == Input::kEnded; }
 
 }  // namespace godwit::bench

@@ -38,6 +38,7 @@ struct Connection {
   int fd = -1;
   std::uint32_t index = 0;   // Index among the connections of its role.
   std::uint32_t starts = 0;  // How often it was opened.
+  std::uint32_t port = 0;
   std::uint32_t subacks_awaited = 0;
   std::uint16_t last_packet_id = 0;
   std::uint16_t receive_maximum = 65535;

@@ -235,7 +235,7 @@ void append_connect(Buffer& out, const ConnectFields& fields) {
     flags |= 4U | static_cast<unsigned>(fields.will->qos) << 3;
   }
   body.push_back(static_cast<std::uint8_t>(flags));
-  append_u16(body, 0);  // No keep alive: the runs are short and a ping would be noise.
+  append_u16(body, fields.keep_alive_seconds);
   if (fields.protocol == kMqtt5) {
     append_connect_properties(body, fields);
   }

@@ -93,6 +93,7 @@ struct ConnectFields {
   // The limit on unacknowledged messages, 5.0 only; 0 means as many as there are packet ids.
   std::uint16_t receive_maximum = 0;
   const Will* will = nullptr;  // Null means no will.
+  std::uint16_t keep_alive_seconds = 0;
 };
 void append_connect(Buffer& out, const ConnectFields& fields);
 
