@@ -305,6 +305,12 @@ std::optional<std::string> stub_of(ByteView record, std::size_t payload_bytes_mi
   return std::string(shared_record(message).view());
 }
 
+std::pair<std::uint32_t, std::uint32_t> print_of(const MessageRecord& stub) {
+  BigEndianReader reader(stub.payload);
+  const auto size = static_cast<std::uint32_t>(reader.number(4));
+  return {size, static_cast<std::uint32_t>(reader.number(4))};
+}
+
 SharedText for_queues(std::string_view record) {
   BigEndianReader reader(as_bytes(record));
   MessageRecord message = take_record(reader).value();

@@ -124,6 +124,8 @@ void add_refs(std::string_view records, PayloadRefs& refs);
 [[nodiscard]] Bytes head_of_whole(ByteView record);
 // Returns the stub of a valid record, or nothing if the payload is too small to be left out.
 [[nodiscard]] std::optional<std::string> stub_of(ByteView record, std::size_t payload_bytes_min);
+// Returns the size and the checksum of the payload that a stub stands for.
+[[nodiscard]] std::pair<std::uint32_t, std::uint32_t> print_of(const MessageRecord& stub);
 // Returns the record with `to_retain` set.
 [[nodiscard]] std::string to_retain(std::string record);
 [[nodiscard]] bool is_to_retain(std::string_view record);

@@ -64,6 +64,8 @@ inline constexpr std::string_view kChoices<connector::StartAt>[] = {"auto", "old
 template <>
 inline constexpr std::string_view kChoices<connector::WhenFull>[] = {"refuse", "drop_oldest"};
 template <>
+inline constexpr std::string_view kChoices<records::WhenFull>[] = {"auto", "drop_oldest", "refuse"};
+template <>
 inline constexpr std::string_view kChoices<login::Kind>[] = {"jwt", "http", "postgresql"};
 
 template <class Field>

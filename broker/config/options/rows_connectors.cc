@@ -324,20 +324,6 @@ constexpr std::array kConnectorRows = all_reloadable(std::array{
            .field = OPTION_FIELD(config.connector_settings.dead_bytes_max)},
 });
 
-// The names are in the order of records::WhenFull.
-constexpr std::array<std::string_view, 3> kGroupWhenFull = {"auto", "drop_oldest", "refuse"};
-
-OptionValue read_group_when_full(const Config& config, std::size_t instance) {
-  return std::string(
-      kGroupWhenFull.at(static_cast<std::size_t>(config.groups.at(instance).when_full)));
-}
-
-void write_group_when_full(Config& config, std::size_t instance, const OptionValue& value) {
-  const auto* name = std::ranges::find(kGroupWhenFull, std::get<std::string>(value));
-  config.groups.at(instance).when_full =
-      static_cast<records::WhenFull>(name - kGroupWhenFull.begin());
-}
-
 constexpr std::array kGroupRows = {
     Option{
         .name = "group.subscription",
@@ -360,7 +346,7 @@ constexpr std::array kGroupRows = {
         .choices = "auto refuse drop_oldest",
         .help = "A full queue refuses matching publishes (0x97), or drops its oldest messages. "
                 "With auto, only a queue of AMQP refuses.",
-        .field = {.read = &read_group_when_full, .write = &write_group_when_full},
+        .field = OPTION_FIELD(config.groups.at(instance).when_full),
     },
 };
 

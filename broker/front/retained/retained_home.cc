@@ -39,9 +39,8 @@ routing::RetainedLimits share_of(const FrontSettings& settings) {
 }
 
 routing::PayloadPrint print_in(const records::MessageRecord& stub) {
-  BigEndianReader reader(stub.payload);
-  return {static_cast<std::uint32_t>(reader.number(4)),
-          static_cast<std::uint32_t>(reader.number(4))};
+  const auto [size, checksum] = records::print_of(stub);
+  return {size, checksum};
 }
 
 bool has_stubs(const std::vector<mqtt::MessageRef>& messages) {

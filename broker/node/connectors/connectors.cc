@@ -21,12 +21,11 @@ void fit_to_level(Planned& planned, const Survey& survey) {
   }
   const connector::Definition& its = planned.task->definition;
   // A changed task begins anew, so a rise of the level changes only those that can filter.
-  planned.task->counts_filtered =
-      survey.has_qos0_queues && !connector::option_of_level_4(its).empty();
-  if (!survey.has_qos0_queues && its.parts > 1) {
+  planned.task->counts_filtered = survey.has_level_4 && !connector::option_of_level_4(its).empty();
+  if (!survey.has_level_4 && its.parts > 1) {
     planned.problem = "parts: " + describe_lack(membership::Feature::kParts);
     planned.task.reset();
-  } else if (!survey.has_qos0_queues && (its.queue_qos0 || its.copy_retained)) {
+  } else if (!survey.has_level_4 && (its.queue_qos0 || its.copy_retained)) {
     planned.problem = (its.queue_qos0 ? "queue_qos0: " : "copy_retained: ") +
                       describe_lack(membership::Feature::kQueuedQos0);
     planned.task.reset();

@@ -41,9 +41,9 @@ Survey take_survey(shard_server::ShardServer& server, const routing::ProcessRout
                    const PartIds& known) {
   const shard_server::LocalShards& shards = server.shards();
   Survey survey{.has_level = shards.identity().may_store(membership::Feature::kConnectors),
-                .has_qos0_queues = shards.identity().may_store(membership::Feature::kQueuedQos0)};
+                .has_level_4 = shards.identity().may_store(membership::Feature::kQueuedQos0)};
   for (const auto& [name, client_id] : known) {
-    if (survey.has_qos0_queues && connector::whole_of(name) == name) {
+    if (survey.has_level_4 && connector::whole_of(name) == name) {
       survey.parts[name] = parts_by_routes(routes, client_id);
     }
   }

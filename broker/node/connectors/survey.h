@@ -17,8 +17,8 @@ class ShardServer;
 namespace godwit::node {
 
 struct Survey {
-  bool has_level = false;  // The feature level allows connectors.
-  bool has_qos0_queues = false;
+  bool has_level = false;    // The feature level allows connectors.
+  bool has_level_4 = false;  // It allows parts, QoS 0 in queues and copies of retained messages.
   bool has_letters = false;  // Dead letters are under way.
   std::set<ShardId> led;
   // These have the names of parts as keys.

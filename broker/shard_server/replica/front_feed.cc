@@ -112,11 +112,11 @@ Result<void, shard::ApplyError> replace_front_copy(FrontCopy before, shard::Shar
     BigEndianReader reader(record);
     if (const auto message = records::take_record(reader)) {
       before.retained.erase(topic_key_of(*message));
+      auto stub = stub_for_outline(shard, record);
       answers.tell(
           records::home_of(shard.id(), thread_count),
-          records::RetainedTold{
-              shard.id(), stub_for_outline(shard, record).value_or(std::string(as_text(record))),
-              shard.time() - time});
+          records::RetainedTold{shard.id(), stub ? *std::move(stub) : std::string(as_text(record)),
+                                shard.time() - time});
     }
   });
   take_back(shard.id(), before, thread_count, answers);

@@ -52,9 +52,11 @@ struct KeptCopy {
                                                                  std::uint16_t thread_count,
                                                                  Answers& answers);
 
+// Among many retained messages, a larger payload is left out.
+inline constexpr std::size_t kOutlinedBytesMax = 256;
 // Returns the stub that stands for a retained record among many, if its payload is large enough.
-[[nodiscard]] std::optional<std::string> stub_for_outline(const shard::Shard& shard,
-                                                          ByteView record,
-                                                          std::size_t payload_bytes_min = 257);
+[[nodiscard]] std::optional<std::string> stub_for_outline(
+    const shard::Shard& shard, ByteView record,
+    std::size_t payload_bytes_min = kOutlinedBytesMax + 1);
 
 }  // namespace godwit::shard_server
