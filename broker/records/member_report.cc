@@ -32,8 +32,9 @@ std::optional<MemberReport> decode_member_report(ByteView payload) {
     news.part = mqtt::Part::from_number(reader.number(2));
     news.when_full = to_when_full(reader.number(1));
   }
-  const bool makes_sense =
-      kind >= 1 && kind <= 5 && strategy <= static_cast<std::uint64_t>(mqtt::kShareStrategyLast);
+  const bool makes_sense = kind >= 1 &&
+                           kind <= static_cast<std::uint64_t>(MemberReport::Kind::kEnded) &&
+                           strategy <= static_cast<std::uint64_t>(mqtt::kShareStrategyLast);
   if (!reader.ok() || reader.left() > 0 || !makes_sense) {
     return std::nullopt;
   }

@@ -2,7 +2,7 @@ add_room(shard
   SOURCES shard.cc commands/attachments.cc commands/messages.cc
           commands/retained.cc commands/sessions.cc
           delivery/dead_letters.cc delivery/full_queue.cc delivery/groups.cc delivery/group_members.cc
-          delivery/group_delivery.cc delivery/session_delivery.cc delivery/copies.cc delivery/straight_messages.cc
+          delivery/bare_parts.cc delivery/group_delivery.cc delivery/session_delivery.cc delivery/copies.cc delivery/straight_messages.cc
           delivery/itineraries.cc
           maintenance/change_mode.cc maintenance/directory.cc maintenance/split.cc
           state/bodies.cc state/lanes.cc state/members.cc state/outboxes.cc state/queue.cc

@@ -71,6 +71,7 @@ enum class Mutant : std::uint32_t {
   kFullGroupDrops = 746,         // A group that should refuse drops its oldest message.
   kJoinsFirstPartOnly = 747,     // The other parts of a group never hear of a member.
   kEveryPartTakes = 748,         // The part of a connector takes all topics that reach its shard.
+  kBarePartEnds = 752,           // A part drops its backlog with its last member, whoever stays.
 };
 
 }  // namespace godwit::shard

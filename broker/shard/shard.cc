@@ -171,8 +171,12 @@ void Shard::begin_entry(ShardTime time, std::size_t entry_bytes) {
     if (expires > counters_.time) {
       return;
     }
-    ++entry_.effects->sessions_expired;
     DurableSession& session = *sessions_.find(number);
+    if (session.is_further_part()) {
+      groups_.ask_first_part(session);
+      continue;
+    }
+    ++entry_.effects->sessions_expired;
     if (session.row.formers.empty()) {
       end_session(session);
       continue;

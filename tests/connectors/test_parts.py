@@ -137,6 +137,14 @@ class Groups(ConnectorTest):
         self.godwit.ctl("sessions", "end", "first")
         self.expect_all(second, range(1000))
 
+    def test_the_backlog_of_all_parts_ends_with_the_last_member(self):
+        self.godwit = self.start_godwit(group(6), 3)
+        self.member("worker", GROUP).disconnect()
+        self.godwit.publish(readings(range(3000)))
+        worker = self.client(self.godwit.port, GROUP, client_id="worker")
+        self.godwit.publish(readings(range(3000, 4000)))
+        self.expect_all(worker, range(3000, 4000))
+
     def test_a_single_node_has_the_whole_backlog_of_a_backup(self):
         self.godwit = self.start_godwit(group(6), 3)
         self.member("worker", GROUP).disconnect()
@@ -147,7 +155,7 @@ class Groups(ConnectorTest):
             done = run(command, file, "--directory", str(folder))
             self.assertEqual(done.returncode, 0, done.stderr)
         self.godwit.start()
-        self.assertEqual(self.listed(), (1, 1000))
+        self.godwit.wait(lambda: self.listed() == (1, 1000), "one part with all messages")
         self.expect_all(self.member("worker"), range(1000))
 
     def test_parts_share_the_limit_and_refuse_if_a_table_says_so(self):

@@ -124,6 +124,10 @@ struct GroupPlace {
   ShardId shard;
   mqtt::ShareStrategy strategy = mqtt::ShareStrategy::kRoundRobin;
   std::uint8_t parts = 1;  // The member is in so many parts of the group. `shard` has the first.
+
+  [[nodiscard]] ShardId shard_of(std::uint8_t index, std::uint16_t shard_count) const {
+    return index == 0 ? shard : records::shard_of(part_of(id, index), shard_count);
+  }
   friend bool operator==(const GroupPlace&, const GroupPlace&) = default;
 };
 

@@ -160,7 +160,8 @@ struct SessionRow {
   bool has_clean_routes = false;
   std::vector<LiveTopic> live_topics;
   std::uint64_t retained_taken = 0;  // The last RetainedBatch::number on this connection.
-  // Messages that a shared group has set aside before this sequence are to be offered again.
+  // Messages that a shared group has set aside before this sequence are to be offered again. A
+  // further part of a group has asked the first part about its messages before this sequence.
   QueueSequence asked_before;
   std::optional<bool> by_certificate = {};
   bool is_name_ignored = false;
@@ -172,6 +173,7 @@ struct SessionRow {
   QueuedQos0 queued_qos0 = QueuedQos0::kNone;
   // The part of a connector takes only its own topics. That of a group only shares its limits.
   mqtt::Part part = {};
+  std::uint8_t least_parts = 0;  // No member that the group ever had was in fewer; 0: not known.
   std::optional<ShardTime> absent_since = {};  // Set if the session never expires.
   Presence presence = {};
   std::uint64_t dead_lettered = 0;

@@ -69,6 +69,7 @@ void write_choices(pb::SessionRow& to, const SessionRow& row) {
   to.set_qos0_dropped(row.qos0_dropped);
   to.set_filtered(row.filtered);
   to.set_part(row.part.number());
+  to.set_least_parts(row.least_parts);
 }
 
 void read_choices(const pb::SessionRow& from, SessionRow& row) {
@@ -86,6 +87,7 @@ void read_choices(const pb::SessionRow& from, SessionRow& row) {
   row.qos0_dropped = from.qos0_dropped();
   row.filtered = from.filtered();
   row.part = mqtt::Part::from_number(from.part());
+  row.least_parts = static_cast<std::uint8_t>(from.least_parts());
 }
 
 bool fits_u16(std::uint64_t value) { return value <= UINT16_MAX; }

@@ -141,7 +141,7 @@ void Shard::apply_publish(ByteView record, const MessageRecord& message,
     return;
   }
   if (message.is_news) {
-    groups_.hear_of_member(message);
+    groups_.hear(message);
     return;
   }
   if (message.target) {

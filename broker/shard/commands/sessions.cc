@@ -410,19 +410,21 @@ void Shard::operator()(const records::Subscribe& subscribe) {
   if (session == nullptr) {
     return;
   }
-  for (records::Subscribe::One one : subscribe.subscriptions) {
+  for (const records::Subscribe::One& one : subscribe.subscriptions) {
     if (is_of_group(session->row.client_id)) {
       choose_when_full(*session, one.filter, one.options.when_full, sessions_, *entry_.effects);
       continue;
     }
     const auto before = sessions_.subscription(*session, one.filter);
     // A member keeps its parts. Fronts would write to further ones before these know it.
+    std::optional<records::Subscribe::One> with_parts;
     if (before && before->group && before->qos != mqtt::Qos::kAtMostOnce && one.options.group) {
-      one.options.group->parts = before->group->parts;
+      with_parts.emplace(one).options.group->parts = before->group->parts;
     }
-    sessions_.subscribe(*session, one);
-    tell_route(*entry_.effects, *session, one.filter, before, one.options);
-    groups_.change_member(*session, one.filter, before, one.options);
+    const records::Subscribe::One& made = with_parts ? *with_parts : one;
+    sessions_.subscribe(*session, made);
+    tell_route(*entry_.effects, *session, made.filter, before, made.options);
+    groups_.change_member(*session, made.filter, before, made.options);
   }
 }
 

@@ -112,20 +112,23 @@ void Groups::tell_group(const DurableSession& session, const Share& share,
     if (parts > 1 && share.part != records::kMatchingGroups && share.part != id) {
       continue;
     }
-    const ShardId shard =
-        index == 0 ? options.group->shard : records::shard_of(id, needs_.setup.shard_count);
     news.part = {index, parts};
-    const Bytes payload = records::encode(news);
-    needs_.itineraries.pass_on({.tenant = session.row.tenant,
-                                .topic = mqtt::TopicName::from_checked("news"),
-                                .payload = payload,
-                                .target = records::Target{.client_id = session.row.client_id,
-                                                          .filter = share.filter,
-                                                          .group = id,
-                                                          .group_shard = shard},
-                                .is_news = true},
-                               shard, later);
+    send(session.row.tenant,
+         {session.row.client_id, share.filter, id,
+          options.group->shard_of(index, needs_.setup.shard_count)},
+         news, later);
   }
+}
+
+void Groups::send(TenantId tenant, const records::Target& target, const MemberReport& news,
+                  bool later) {
+  const Bytes payload = records::encode(news);
+  needs_.itineraries.pass_on({.tenant = tenant,
+                              .topic = mqtt::TopicName::from_checked("news"),
+                              .payload = payload,
+                              .target = target,
+                              .is_news = true},
+                             target.group_shard, later);
 }
 
 void Groups::tell_finished(bool later) {
@@ -141,30 +144,50 @@ void Groups::tell_finished(bool later) {
 
 // --- in the shard of a group ---------------------------------------------------------------------
 
-void Groups::hear_of_member(const MessageRecord& message) {
-  auto news = records::decode_member_report(message.payload);
-  if (!news || !needs_.setup.is_clustered) {
-    return;  // A single node may find reports from its time in a cluster.
+void Groups::hear(const MessageRecord& message) {
+  const auto news = records::decode_member_report(message.payload);
+  if (!news) {
+    return;
   }
+  if (news->kind == MemberReport::Kind::kBare) {
+    answer_part(message.tenant, message.target->group, *news);
+  } else if (news->kind > MemberReport::Kind::kBare) {
+    hear_first_part(message.tenant, message.target->group, *news);
+  } else if (needs_.setup.is_clustered) {  // A single node may find reports from its time in one.
+    hear_of_member(message, *news);
+  }
+}
+
+void Groups::hear_of_member(const MessageRecord& message, MemberReport news) {
   DurableSession& group = group_session(message.tenant, message.target->group);
   Members& members = Sessions::members_of(group);
   const bool was_empty = members.empty();
   if (!needs_.entry.is_level_4) {
     // The last report sets the limits, and no row has those of its member.
-    group.row.queue_messages_max = std::exchange(news->queue_messages_max, 0);
-    group.row.queue_bytes_max = std::exchange(news->queue_bytes_max, 0);
+    group.row.queue_messages_max = std::exchange(news.queue_messages_max, 0);
+    group.row.queue_bytes_max = std::exchange(news.queue_bytes_max, 0);
   }
-  group.row.part.index = news->part.index;
-  members.hear(*news, *message.target);
+  members.hear(news, *message.target);
   if (members.empty()) {
-    needs_.end_session(group);  // E-032: the queued messages are dropped with the group.
+    if (!group.is_bare_part()) {
+      needs_.end_session(group);  // E-032: the queued messages are dropped with the group.
+    } else if (!was_empty) {
+      ask_first_part(group);
+    }
     return;
   }
+  group.row.part.index = news.part.index;
   if (was_empty) {
     needs_.sessions.find_group_by(group, message.target->filter);
   }
-  needs_.expiries.stop(group);
+  if (!group.awaits_first_part()) {
+    needs_.expiries.stop(group);
+  } else if (group.queue.empty()) {
+    stop_asking(group);
+  }
   if (needs_.entry.is_level_4) {
+    std::uint8_t& least = group.row.least_parts;
+    least = least == 0 ? members.fewest_parts() : std::min(least, members.fewest_parts());
     // More parts lower the limits of each, which would push messages out of a backlog.
     if (members.fewest_parts() < group.row.part.count || group.queue.empty()) {
       group.row.part.count = members.fewest_parts();
@@ -197,6 +220,12 @@ DurableSession& Groups::group_session(TenantId tenant, records::GroupId id) {
 }
 
 void Groups::serve(DurableSession& group) {
+  if (group.awaits_first_part()) {
+    return;
+  }
+  if (group.is_bare_part() && !group.queue.empty()) {
+    ask_first_part(group);
+  }
   while (group.members != nullptr && group.members->has_room()) {
     const auto oldest = needs_.delivery.take_oldest(group);
     if (!oldest) {

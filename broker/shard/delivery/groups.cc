@@ -121,47 +121,19 @@ void Groups::give_back(const Bodies::View& body, bool later) {
     return;
   }
   const records::Target from = *std::exchange(message->target, std::nullopt);
-  Bytes group;
-  records::add_group(group, from.group);
-  message->groups = records::GroupList(group);
-  message->is_for_groups_only = true;
-  needs_.itineraries.pass_on(*message, from.group_shard, later);
+  pass_to_group(*message, from.group, from.group_shard, later);
 }
 
-void Groups::merge(DurableSession& group) {
-  records::SessionRow& row = group.row;
-  const std::uint8_t count = std::exchange(row.part.count, 1);
-  row.queue_messages_max = static_cast<std::uint32_t>(
-      std::min<std::uint64_t>(UINT32_MAX, std::uint64_t{row.queue_messages_max} * count));
-  row.queue_bytes_max = std::min(row.queue_bytes_max, UINT64_MAX / count) * count;
-  while (const auto oldest =
-             group.is_merged_part() ? needs_.delivery.take_oldest(group) : std::nullopt) {
-    if (const auto body = needs_.bodies.read(oldest->message.body)) {
-      pass_to_first_part(group, *body);
-    }
-    needs_.bodies.release(oldest->message.body);
-    needs_.bodies.trim();
-  }
-}
-
-void Groups::pass_to_first_part(const DurableSession& part, const Bodies::View& body) {
-  if (const auto message = take_waited(body)) {
-    const GroupId first(records::group_of(part.row.client_id)->value() - part.row.part.index);
-    Bytes named;
-    records::add_group(named, first);
-    MessageRecord its = *message;
-    its.groups = records::GroupList(named);
-    its.is_for_groups_only = true;
-    needs_.itineraries.pass_on(its, records::shard_of(first, needs_.setup.shard_count), true);
-  }
+void Groups::pass_to_group(MessageRecord message, GroupId group, ShardId shard, bool later) {
+  Bytes named;
+  records::add_group(named, group);
+  message.groups = records::GroupList(named);
+  message.is_for_groups_only = true;
+  needs_.itineraries.pass_on(message, shard, later);
 }
 
 void Groups::give_to_groups(const MessageRecord& message, Published& published) {
   const auto give_to = [&](DurableSession& group) {
-    if (group.is_merged_part()) {
-      pass_to_first_part(group, {published.record, needs_.counters.time});
-      return;
-    }
     needs_.copies.give_copy(published, group, {.qos = message.qos, .retain = message.retain});
     serve(group);
   };

@@ -1,5 +1,6 @@
 // Groups is a shard's part in shared groups (P-11), as the shard of a group and as that of a
 // member. groups.cc moves their messages, and group_members.cc the reports about their members.
+// bare_parts.cc handles the parts that have none.
 //
 // The shard owns this object and uses it on the shard's thread.
 #pragma once
@@ -66,17 +67,29 @@ class Groups {
   // Makes the groups that a process's message names, because it may come before the first member's
   // report. A message that a shard gives back ends with its group instead.
   void expect(const records::MessageRecord& message);
-  void hear_of_member(const records::MessageRecord& message);
-  // The first part gets the limits of the whole, and any other sends it its messages.
-  void merge(DurableSession& group);
+  void hear(const records::MessageRecord& message);
+  // A further part without members asks the first one whether their group goes on.
+  void ask_first_part(DurableSession& part);
 
  private:
   [[nodiscard]] DurableSession& group_session(TenantId tenant, records::GroupId id);
   void tell_group(const DurableSession& session, const Share& share,
                   const records::SubscriptionRecord& options, records::MemberReport news,
                   bool later = false);
+  void send(TenantId tenant, const records::Target& target, const records::MemberReport& news,
+            bool later);
+  void hear_of_member(const records::MessageRecord& message, records::MemberReport news);
   void give_back(const Bodies::View& body, bool later = false);
-  void pass_to_first_part(const DurableSession& part, const Bodies::View& body);
+  void pass_to_group(records::MessageRecord message, records::GroupId group, ShardId shard,
+                     bool later);
+
+  void tell_part(TenantId tenant, records::GroupId to, const records::MemberReport& news);
+  void answer_part(TenantId tenant, records::GroupId first, records::MemberReport news);
+  void hear_first_part(TenantId tenant, records::GroupId id, const records::MemberReport& news);
+  void stop_asking(DurableSession& part);
+  // Hands over or drops some of the messages that were asked about. Returns whether none is left.
+  bool give_up_some(DurableSession& part, bool to_first_part);
+
   // Returns the message without its groups, and with its lifetime reduced by the time that it has
   // waited here. An expired message has QoS 0 (grow_older). Returns nothing, and the replica fails,
   // if the record cannot be read.

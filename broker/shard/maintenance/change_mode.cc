@@ -9,6 +9,17 @@
 #include "broker/shard/mutant.h"
 
 namespace godwit::shard {
+namespace {
+
+void make_whole(records::SessionRow& first_part) {
+  const std::uint8_t count = std::exchange(first_part.part.count, 1);
+  first_part.queue_messages_max = static_cast<std::uint32_t>(
+      std::min<std::uint64_t>(UINT32_MAX, std::uint64_t{first_part.queue_messages_max} * count));
+  first_part.queue_bytes_max = std::min(first_part.queue_bytes_max, UINT64_MAX / count) * count;
+  first_part.least_parts = 1;
+}
+
+}  // namespace
 
 records::Entry last_entry(const Shard& shard, const ModeChange& change) {
   records::Entry entry{.time = change.time};
@@ -105,33 +116,21 @@ records::Entry first_entry(Shard& shard, const ModeChange& change, GroupSet& wan
   return entry;
 }
 
-void merge_parts(Shard& shard) {
-  Effects effects;  // Whatever they would send is sent after the start.
-  shard.entry_.effects = &effects;
-  shard.delivery_.begin_entry(shard.time(), effects);
-  std::map<records::SessionNumber, DurableSession*> groups;
-  shard.sessions().for_each([&](DurableSession& session) {
-    if (records::group_of(session.row.client_id) && !session.row.ended) {
-      groups.emplace(session.number, &session);
-    }
-  });
-  for (const auto& [number, group] : groups) {
-    shard.groups_.merge(*group);
-  }
-}
-
 void adapt_groups(Shard& shard, const ModeChange& change, const GroupSet& wanted) {
   shard.sessions().for_each([&](DurableSession& session) {
     const auto group = records::group_of(session.row.client_id);
-    if (!group || session.row.ended || session.is_merged_part()) {
+    if (!group || session.row.ended) {
       return;
     }
     if (!change.to_cluster && session.members != nullptr) {
       session.members->remove_all();
     }
     session.row.expires.reset();
-    if (change.to_cluster && !wanted.contains({session.row.tenant, *group})) {
+    if (session.is_further_part() ||
+        (change.to_cluster && !wanted.contains({session.row.tenant, *group}))) {
       session.row.expires = shard.time();
+    } else if (session.row.least_parts > 0) {
+      make_whole(session.row);
     }
     shard.sessions().touch(session);
   });

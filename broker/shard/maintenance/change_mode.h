@@ -39,11 +39,9 @@ using GroupSet = std::set<std::pair<TenantId, records::GroupId>>;
 // cluster that reports the member to its group. The groups that have members are added to `wanted`.
 [[nodiscard]] records::Entry first_entry(Shard& shard, const ModeChange& change, GroupSet& wanted);
 
-// Sends the messages of each group in parts to its first part, because a single node has no others.
-void merge_parts(Shard& shard);
-
-// Call it after the first entries of all shards. A single node forgets the members. In a cluster, a
-// group that is not `wanted` ends with the next entry.
+// Call it after the first entries of all shards. A single node forgets the members, and further
+// parts then hand their messages to the first. In a cluster, a group that is not `wanted` ends with
+// the next entry.
 void adapt_groups(Shard& shard, const ModeChange& change, const GroupSet& wanted);
 
 // Lets the wills and QoS 2 exchanges of a restored shard wait only for its own outboxes. The backup

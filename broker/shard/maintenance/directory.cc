@@ -99,7 +99,7 @@ session::QueueFacts Directory::waiting_in(std::uint64_t group) {
   for (; one != nullptr; one = one->aside) {
     waiting.messages += one->queue.size();
     waiting.bytes += one->row.queued_bytes;
-    waiting.messages_max = one->is_merged_part() ? 0 : one->row.queue_messages_max;
+    waiting.messages_max = one->is_bare_part() ? 0 : one->row.queue_messages_max;
   }
   return waiting;
 }

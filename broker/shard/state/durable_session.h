@@ -106,10 +106,16 @@ struct DurableSession {
   [[nodiscard]] bool waits_for_formers() const {
     return !connected() && row.expiry_interval_seconds == 0 && !row.formers.empty();
   }
-  // Such a part of a group only passes on to the first what its former members give back.
-  [[nodiscard]] bool is_merged_part() const {
-    return row.part.index > 0 && row.client_id.starts_with('\0') &&
-           (members == nullptr || members->empty());
+  // The session is a part of a group, but not the first.
+  [[nodiscard]] bool is_further_part() const {
+    return row.part.index > 0 && row.client_id.starts_with('\0');
+  }
+  // These two concern a further part of a group (delivery/bare_parts.cc).
+  [[nodiscard]] bool is_bare_part() const {
+    return is_further_part() && (members == nullptr || members->empty());
+  }
+  [[nodiscard]] bool awaits_first_part() const {
+    return is_further_part() && row.asked_before != records::QueueSequence();
   }
   [[nodiscard]] bool is_connector() const {
     return row.is_counted && row.user_name == mqtt::kConnectorUser;

@@ -11,9 +11,7 @@ namespace {
 
 void add_shards_of(const records::GroupPlace& group, std::uint16_t shard_count, Goal& goal) {
   for (std::uint8_t index = 0; index < group.parts; ++index) {
-    const ShardId shard = index == 0
-                              ? group.shard
-                              : records::shard_of(records::part_of(group.id, index), shard_count);
+    const ShardId shard = group.shard_of(index, shard_count);
     if (std::ranges::count(goal.groups, shard) == 0) {
       goal.groups.push_back(shard);
     }

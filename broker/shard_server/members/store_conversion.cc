@@ -80,9 +80,6 @@ class ConvertedShard {
   void write(const shard::GroupSet& wanted, storage::Batch& batch) {
     if (!conversion_.is_restored) {
       shard::adapt_groups(*shard_, conversion_.change, wanted);
-      if (!conversion_.change.to_cluster) {
-        shard::merge_parts(*shard_);
-      }
       batch.append(*former_rows_);
     }
     batch.append(shard_->flush());

@@ -213,7 +213,7 @@ void for_each_group(const LocalShards& shards,
   for (const LocalShard& local : shards) {
     local.replica->shard().sessions().for_each([&](const shard::DurableSession& session) {
       if (const auto group = records::group_of(session.row.client_id);
-          group && !session.row.ended && !session.is_merged_part()) {
+          group && !session.row.ended && !session.is_bare_part()) {
         visit(session.row.tenant, *group);
       }
     });

@@ -26,8 +26,8 @@ class Group {
     bool is_owed = false;
     bool is_early = false;  // A member has got it before its SUBACK, which no shard remembers.
     for (const Member& member : members_) {
-      is_owed = is_owed || (!member.session->client->has("clean") &&
-                            member.session->cover(message, {message.sent()}).floor > 0);
+      is_owed = is_owed || is_kept_for(*member.session, message, message.sent()) ||
+                is_inherited_from(*member.session, message);
       for (const Arrival& one : member.session->arrivals) {
         if (one.message == &message) {
           ++copies;
@@ -56,6 +56,28 @@ class Group {
     const Session* session = nullptr;
     std::size_t window = 0;  // It can take so many further messages with it.
   };
+
+  [[nodiscard]] static bool is_kept_for(const Session& member, const Message& message, Instant at) {
+    return !member.client->has("clean") && member.cover(message, {at}).floor > 0;
+  }
+
+  // A cluster stores the queue of clean members too. It lasts if a persistent member comes in time.
+  [[nodiscard]] bool is_inherited_from(const Session& first, const Message& message) const {
+    if (!history_.plan.line.has("parts") || history_.plan.nodes == 1 ||
+        !first.client->has("clean") || first.client->has("memory") ||
+        first.cover(message, {message.sent()}).floor <= 0) {
+      return false;
+    }
+    // The session has surely lasted until then.
+    const Connection& its = *first.connections.back();
+    if (its.ended == kNever || its.ended < message.sent() || its.is_closed_by_broker ||
+        history_.feels(Trouble::kFault, {its.opened, its.ended}, bit(its.place))) {
+      return false;
+    }
+    return std::ranges::any_of(members_, [&](const Member& heir) {
+      return is_kept_for(*heir.session, message, its.ended);
+    });
+  }
 
   // Counts the connections of members whose end may have caused a resend in this period.
   [[nodiscard]] std::size_t interruptions(Period period) const {

@@ -1,0 +1,114 @@
+// This file handles a further part of a group that has lost its last member
+// (docs/internals/parts.md). Only the first part knows whether the group goes on without it:
+//
+//   bare part ── kBare ──────────────► first part
+//             ◄─ kGoesOn or kEnded ──
+//             ── some messages, kBare again ──►
+//
+// The part's `asked_before` is set while it waits for an answer, which concerns the messages before
+// that sequence. A timer repeats the question.
+#include "base/telemetry/rare_branch.h"
+#include "broker/shard/delivery/groups.h"
+#include "broker/shard/mutant.h"
+
+namespace godwit::shard {
+namespace {
+
+using Kind = records::MemberReport::Kind;
+
+constexpr auto kAskAgainAfter = std::chrono::minutes(1);
+// One answer moves or drops at most so much.
+constexpr std::size_t kRoundMessages = 256;
+constexpr std::size_t kRoundBytes = std::size_t{1} << 20U;
+
+records::GroupId first_part_of(const DurableSession& part) {
+  return records::GroupId(records::group_of(part.row.client_id)->value() - part.row.part.index);
+}
+
+// An answer repeats this number, so that a late one is known.
+std::uint32_t question_of(const DurableSession& part) {
+  constexpr unsigned kSequenceBits = 20;
+  return static_cast<std::uint32_t>(part.row.asked_before.value() ^
+                                    (part.number.value() << kSequenceBits));
+}
+
+}  // namespace
+
+void Groups::tell_part(TenantId tenant, records::GroupId to, const records::MemberReport& news) {
+  const ShardId shard = records::shard_of(to, needs_.setup.shard_count);
+  send(tenant, {.client_id = {}, .filter = {}, .group = to, .group_shard = shard}, news, true);
+}
+
+void Groups::ask_first_part(DurableSession& part) {
+  if (!part.awaits_first_part()) {
+    part.row.asked_before = part.row.next_sequence = records::after(part.row.next_sequence);
+  }
+  needs_.expiries.stop(part);
+  needs_.expiries.start(part, needs_.counters.time + kAskAgainAfter);
+  needs_.sessions.touch(part);
+  tell_part(part.row.tenant, first_part_of(part),
+            {.kind = Kind::kBare, .finished = question_of(part), .part = part.row.part});
+}
+
+void Groups::answer_part(TenantId tenant, records::GroupId first, records::MemberReport news) {
+  const DurableSession* group = needs_.sessions.find(tenant, records::client_id_of(first));
+  const std::uint8_t least = group == nullptr ? 0 : group->row.least_parts;
+  const bool goes_on = least != 0 && least <= news.part.index && !planted(Mutant::kBarePartEnds);
+  news.kind = goes_on ? Kind::kGoesOn : Kind::kEnded;
+  tell_part(tenant, records::part_of(first, news.part.index), news);
+}
+
+void Groups::hear_first_part(TenantId tenant, records::GroupId id,
+                             const records::MemberReport& news) {
+  DurableSession* part = needs_.sessions.find(tenant, records::client_id_of(id));
+  if (part == nullptr || !part->awaits_first_part() || news.finished != question_of(*part)) {
+    return;
+  }
+  const bool goes_on = news.kind == Kind::kGoesOn;
+  if (!goes_on && part->is_bare_part() && part->row.next_sequence == part->row.asked_before) {
+    needs_.end_session(*part);  // E-032: the queued messages are dropped with the group.
+    return;
+  }
+  // A member may have come since. It gets nothing of a group that has ended.
+  if ((!goes_on || part->is_bare_part()) && !give_up_some(*part, goes_on)) {
+    ask_first_part(*part);
+    return;
+  }
+  stop_asking(*part);
+  serve(*part);
+}
+
+// A bare part keeps its timer, because late messages may come as long as the group lives.
+void Groups::stop_asking(DurableSession& part) {
+  part.row.asked_before = {};
+  needs_.sessions.touch(part);
+  if (!part.is_bare_part()) {
+    needs_.expiries.stop(part);
+  }
+}
+
+bool Groups::give_up_some(DurableSession& part, bool to_first_part) {
+  const records::GroupId first = first_part_of(part);
+  std::size_t bytes = 0;
+  for (std::size_t count = 0; count < kRoundMessages && bytes < kRoundBytes; ++count) {
+    const records::QueueRow* front =
+        part.queue.empty() ? nullptr : part.queue.front(needs_.sessions.store_of(part));
+    if (front == nullptr || front->sequence >= part.row.asked_before) {
+      return true;
+    }
+    const records::QueuedMessage oldest = needs_.delivery.take_oldest(part)->message;
+    bytes += oldest.size_bytes;
+    if (!to_first_part) {
+      ++needs_.entry.effects->dropped.session_ended;
+    } else if (const auto body = needs_.bodies.read(oldest.body)) {
+      rare_branch<"a part hands a message to the first">();
+      if (const auto message = take_waited(*body)) {
+        pass_to_group(*message, first, records::shard_of(first, needs_.setup.shard_count), true);
+      }
+    }
+    needs_.bodies.release(oldest.body);
+  }
+  return false;
+}
+
+}  // namespace godwit::shard
