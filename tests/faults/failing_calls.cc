@@ -20,7 +20,7 @@
 
 namespace {
 
-enum class Kind : std::uint64_t { kAny, kWrite, kSync, kName, kSend };
+enum class Kind : std::uint64_t { kAny, kWrite, kSync, kName, kSend, kRead };
 enum class Action : std::uint64_t { kKill, kError, kPause };
 
 struct Orders {
@@ -53,8 +53,13 @@ void stand_still(std::uint64_t ms) {
 // Returns whether this call has to fail.
 bool is_struck(Kind kind) {
   static Orders* orders = mapped();
-  if (orders == nullptr || (orders->kind != Kind::kAny && orders->kind != kind) ||
-      ++orders->calls != orders->strike) {
+  if (orders == nullptr ||
+      (orders->kind != kind && (orders->kind != Kind::kAny || kind == Kind::kRead))) {
+    return false;
+  }
+  // Reads count only if they are named, and all later ones are struck too, as on a slow disk.
+  const std::uint64_t number = ++orders->calls;
+  if (kind == Kind::kRead ? number < orders->strike : number != orders->strike) {
     return false;
   }
   switch (orders->action) {
@@ -90,6 +95,9 @@ ssize_t write(int file, const void* data, size_t size) {
 }
 ssize_t pwrite(int file, const void* data, size_t size, off_t at) {
   return call<ssize_t>(Kind::kWrite, SYS_pwrite64, file, data, size, at);
+}
+ssize_t pread(int file, void* data, size_t size, off_t at) {
+  return call<ssize_t>(Kind::kRead, SYS_pread64, file, data, size, at);
 }
 int fallocate(int file, int mode, off_t at, off_t size) {
   return call(Kind::kWrite, SYS_fallocate, file, mode, at, size);

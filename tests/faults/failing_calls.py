@@ -22,7 +22,7 @@ from faults.scene import Scene
 from faults.story import READY_SECONDS
 
 LIBRARY = "failing_calls.so"
-KINDS = ("any", "write", "sync", "name", "send")  # The order is that of failing_calls.cc.
+KINDS = ("any", "write", "sync", "name", "send", "read")  # The order is that of failing_calls.cc.
 ACTIONS = ("kill", "error", "pause")
 # Maps each action to the exit statuses that the broker may have after it.
 ENDS = {"kill": (-9,), "error": (EXIT_REFUSED, EXIT_DISK), "pause": ()}
@@ -76,7 +76,7 @@ class FailingCalls(PowerLoss):
 
     def cycle(self, stage: Scene, number: int) -> Cycle:
         broker = stage.broker
-        kind = KINDS[1 + self._number % (len(KINDS) - 1)]
+        kind = list(PASSES)[self._number % len(PASSES)]
         action = ACTIONS[self._number % len(ACTIONS)]
         self._number += 1
         result = stage.struck(lambda: self._strike_under_load(broker, kind, action), LOAD_LASTS,

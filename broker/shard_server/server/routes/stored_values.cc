@@ -11,6 +11,10 @@ namespace {
 
 records::Keys keys_of(const LocalShard& local) { return {local.id, local.replica->generation()}; }
 
+std::optional<records::PayloadRef> ref_of(const RowRead& read) {
+  return read.record.empty() ? std::nullopt : records::ref_in(as_bytes(read.record));
+}
+
 void read_record_of(const storage::Reader& rows, RowRead& read) {
   shard::StateReader reader(rows);
   const auto row = reader.get(storage::Table::kRetained, read.key);
@@ -23,10 +27,12 @@ void read_record_of(const storage::Reader& rows, RowRead& read) {
 }  // namespace
 
 void read_row(const storage::Reader& rows, RowRead& read) {
-  read_record_of(rows, read);
+  if (read.record.empty()) {
+    read_record_of(rows, read);
+  }
   // Another node fetches a large payload in pieces, which the system then has in its cache. If they
   // cannot be read here, they are not written yet, gone or damaged; the shard server knows which.
-  if (!read.record.empty() && records::ref_in(as_bytes(read.record))) {
+  if (ref_of(read)) {
     if (const auto whole = whole_record(rows, read.record); whole && read.node == NodeId()) {
       read.record = whole->view();
     }
@@ -85,13 +91,18 @@ void StoredValues::hear(NodeId from, const records::RetainedAsk& ask) {
   // A value without a version is that of a single node, or older than feature level 4.
   read.is_as_far =
       !needs_.peers.exist() || (shard.needs_level_4() && shard.last_version() >= ask.version);
+  bool is_in_memory = true;
   if (unflushed.has_changed(storage::Table::kRetained, read.key)) {
     if (const Bytes* row = unflushed.changed(storage::Table::kRetained, read.key)) {
       read.record = as_text(records::decode_block(*row).value().messages);
     }
-    answer(std::move(read));
   } else if (local->replica->unwritten().has_changed(storage::Table::kRetained, read.key)) {
     read_record_of(local->replica->unwritten(), read);
+  } else {
+    is_in_memory = false;
+  }
+  // The pieces of a large payload are on the disk before its row is.
+  if (is_in_memory && !ref_of(read)) {
     answer(std::move(read));
   } else if (unfinished_ < kReadsMax) {
     ++unfinished_;
@@ -121,8 +132,7 @@ void StoredValues::answer(RowRead read) {
     needs_.shards.fail_with(std::nullopt, read.error);
     return;
   }
-  if (const auto ref =
-          read.record.empty() ? std::nullopt : records::ref_in(as_bytes(read.record))) {
+  if (const auto ref = ref_of(read)) {
     PayloadStore& payloads = needs_.storage.payloads().store();
     payloads.touch(*ref);
     if (!payloads.has(*ref)) {

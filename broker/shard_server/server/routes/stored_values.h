@@ -21,7 +21,7 @@ struct RowRead {
   std::string error = {};
   bool is_as_far = false;
 };
-// Fills in the record or the error. Thread: any.
+// Fills in the record, unless it is known, or the error. Thread: any.
 void read_row(const storage::Reader& rows, RowRead& read);
 
 class StoredValues {
