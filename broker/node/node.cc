@@ -198,8 +198,8 @@ void Node::build_io_shares() {
                                  .net_log = net_log_}));
   }
   shards_->connect(mailboxes(), shares_.front()->thread().waker());
-  for (const std::unique_ptr<IoShare>& share : shares_) {
-    shards_->introduce(share->front());
+  for (std::size_t index = 0; index < shares_.size(); ++index) {
+    shards_->introduce(shares_[index]->front(), ThreadIndex(static_cast<std::uint16_t>(index)));
   }
   for (const std::unique_ptr<IoShare>& share : shares_) {
     share->thread().connect(mailboxes());

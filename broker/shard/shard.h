@@ -53,6 +53,10 @@ class Shard {
   // record comes with the time from which its lifetime counts.
   using VisitRetained = std::function<void(records::ShardTime time, ByteView record)>;
   Result<void, ApplyError> for_each_retained(const VisitRetained& visit);
+  // Does the same in steps, between which no entry may be applied. `from` is empty at first, and
+  // again after the last step.
+  Result<void, ApplyError> for_some_retained(Bytes& from, std::size_t rows_max,
+                                             const VisitRetained& visit);
 
   // --- queries for the leader --------------------------------------------------------------------
 
@@ -81,7 +85,6 @@ class Shard {
  private:
   friend class Directory;  // It only reads.
   friend void forget_receipts(Shard& shard);
-  friend void merge_parts(Shard& shard);
 
   // Each command has one overload, in commands/.
   void operator()(const records::Attach& attach);

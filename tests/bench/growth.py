@@ -3,6 +3,7 @@
 
   growth.py backlog [--parts N]      each node's share of a group's and a connector's backlog
   growth.py payload                  how often a large payload for one session crosses the network
+  growth.py cpu                      a node's CPU time for a message, among three nodes and among nine
   growth.py retained [--count N] [--bytes N]   memory, start and reading of retained messages
 
 GODWIT_BIN names another program.
@@ -10,6 +11,7 @@ GODWIT_BIN names another program.
 
 import argparse
 import contextlib
+import itertools
 import pathlib
 import random
 import re
@@ -20,8 +22,13 @@ from collections.abc import Iterable, Iterator
 
 sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[2] / name) for name in ("tests", "tools")]
 
+from bench.costs import steady  # noqa: E402
+from bench.costs.nodes import Nodes  # noqa: E402
+from bench.costs.traffic import Generators  # noqa: E402
+from bench.harness.broker import PortSource  # noqa: E402
 from connectors.traffic import whole_packets  # noqa: E402
 from kit import mqtt_packets as mqtt  # noqa: E402
+from kit.broker import program  # noqa: E402
 from kit.members import KEPT, MembersTest, alone  # noqa: E402
 from kit.nodes import Node  # noqa: E402
 from kit.raw_client import RawClient  # noqa: E402
@@ -127,6 +134,21 @@ def payload(_: argparse.Namespace) -> None:
             print(f"{size >> 10} KiB: {(sent() - before) / size / count:.2f} times")
 
 
+def cpu(_: argparse.Namespace) -> None:
+    """The rate grows with the nodes."""
+    found: dict[tuple[int, int], float] = {}
+    for beat, count in itertools.product((20, 10), (3, 9)):
+        with Nodes(pathlib.Path(program()), PortSource(), count, ("storage.ballast_bytes=0", f"beat_milliseconds={beat}")) as nodes:
+            (steady.spread_and_rest if count > 3 else Nodes.wait_until_at_rest)(nodes)
+            traffic = steady.Traffic(steady.TELEMETRY, 1_000 * count // 3)
+            rounds = [traffic(nodes, Generators(nodes.godwit, seconds=6, warmup_seconds=2)) for _ in range(3)]
+        middle = sorted(rounds, key=lambda one: one["cpu_us"])[1]
+        found[beat, count] = middle["cpu_us"] / count
+        print(f"beat {beat} ms, {count} nodes, {middle['rate']:,.0f} a second: {found[beat, count]:.0f} µs a node and message, "
+              f"{middle['cores'] * count:.2f} busy cores, PUBACK {middle['answer_ms']:.0f} / {middle['answer_p99_ms']:.0f} ms, "
+              f"{found[beat, count] / found[beat, 3]:.2f} of three nodes", flush=True)
+
+
 def read(node: Node, topic_filter: str, count: int) -> float:
     with connected(node) as client:
         begun = time.monotonic()
@@ -159,12 +181,13 @@ def worst_ping(node: Node, readers: int, seconds: float) -> float:
 
 
 def retained(options: argparse.Namespace) -> None:
-    limits = {"limits.retained_messages_max": 2 * options.count, "limits.retained_bytes_max": 2 * options.count * (options.bytes + 100)}
+    limits = {"limits.retained_messages_max": 3 * options.count, "limits.retained_bytes_max": 3 * options.count * (options.bytes + 200)}
     with workshop() as shop:
         node = shop.make_nodes(SHARDS | limits)[0]
         node.command = alone(node.command)
         shop.start(node)
         shop.wait_until_ready(node)
+        publish(node, ((f"small/{number}/state", random.randbytes(100)) for number in range(100_000)), True)
         begun = time.monotonic()
         publish(node, ((f"fleet/{number // 100_000}/{number}/state", random.randbytes(options.bytes)) for number in range(options.count)), True)
         print(f"written in {time.monotonic() - begun:.0f} s: {mebibytes(node)} MiB, at most {mebibytes(node, 'VmHWM')}", flush=True)
@@ -173,18 +196,19 @@ def retained(options: argparse.Namespace) -> None:
         shop.start(node)
         shop.wait(node.is_ready, "the start", READY_SECONDS)
         print(f"ready in {time.monotonic() - begun:.1f} s: {mebibytes(node)} MiB", flush=True)
-        print("100,000 read in", *(f"{read(node, 'fleet/0/#', 100_000):.3f} s" for _ in range(3)))
+        for name, topics in (("small ones", "small/#"), ("of the others", f"fleet/{options.count // 200_000}/#")):
+            print(f"100,000 {name} read in", *(f"{read(node, topics, 100_000):.3f} s" for _ in range(3)))
         print(f"beside 100 readers of #: a ping takes at most {worst_ping(node, 100, 5) * 1000:.0f} ms; {mebibytes(node)} MiB")
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("what", choices=("backlog", "payload", "retained"))
+    parser.add_argument("what", choices=("backlog", "payload", "cpu", "retained"))
     parser.add_argument("--parts", type=int, default=32)
-    parser.add_argument("--count", type=int, default=5_000_000, help="at least 100,000")
+    parser.add_argument("--count", type=int, default=5_000_000, help="a multiple of 100,000")
     parser.add_argument("--bytes", type=int, default=1_000)
     options = parser.parse_args()
-    {"backlog": backlog, "payload": payload, "retained": retained}[options.what](options)
+    {"backlog": backlog, "payload": payload, "cpu": cpu, "retained": retained}[options.what](options)
 
 
 if __name__ == "__main__":

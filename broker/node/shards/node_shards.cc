@@ -13,6 +13,7 @@
 #include "base/os/exit_code.h"
 #include "broker/config/sources/sizing.h"
 #include "broker/mqtt/text/connector_names.h"
+#include "broker/node/shards/retained_start.h"
 #include "broker/shard_server/driver_options.h"
 #include "broker/shard_server/payloads/whole_records.h"
 
@@ -267,31 +268,37 @@ void NodeShards::connect(std::vector<net::IoMailbox*> mailboxes, Waker& waker) {
   waker_ = &waker;
 }
 
-void NodeShards::introduce(front::Front& front) {
+void NodeShards::introduce(front::Front& front, ThreadIndex index) {
   for_each_route(shard_server_.shards(),
                  [&](const records::RouteTold& route) { front.know_route(route); });
   for_each_group(shard_server_.shards(),
                  [&](TenantId tenant, records::GroupId group) { front.know_group(tenant, group); });
-  const Instant now = clock_.now();
-  const bool reads_values = settings().reads_values;
+  std::vector<shard::Shard*> its_shards;
   for (const shard_server::LocalShard& local : shard_server_.shards()) {
-    shard::Shard& shard = local.replica->shard();
-    const auto read = shard.for_each_retained([&](records::ShardTime time, ByteView record) {
-      if (const auto stub = reads_values && records::ref_in(record)
-                                ? records::stub_of(record, SIZE_MAX)
-                                : std::nullopt) {
-        front.know_retained(*stub, shard.time() - time, now);
-        return;
-      }
-      const auto whole = shard_server::whole_record(store_.rows(), as_text(record));
-      if (!whole) {
-        fail_with(whole.error().text);
-      }
-      front.know_retained(*whole, shard.time() - time, now);
-    });
-    if (!read) {
-      fail_with(read.error().text);
+    if (records::home_of(local.id, static_cast<std::uint16_t>(mailboxes_.size())) == index) {
+      its_shards.push_back(&local.replica->shard());
     }
+  }
+  const Instant now = clock_.now();
+  const auto read = read_retained(its_shards, [&](ByteView record, std::chrono::milliseconds age) {
+    introduce_retained(front, record, age, now);
+  });
+  if (!read) {
+    fail_with(read.error().text);
+  }
+}
+
+void NodeShards::introduce_retained(front::Front& front, ByteView record,
+                                    std::chrono::milliseconds age, Instant now) {
+  if (!records::ref_in(record)) {
+    front.know_retained(as_text(record), age, now);
+  } else if (const auto stub =
+                 settings().reads_values ? records::stub_of(record, SIZE_MAX) : std::nullopt) {
+    front.know_retained(*stub, age, now);
+  } else if (const auto whole = shard_server::whole_record(store_.rows(), as_text(record))) {
+    front.know_retained(*whole, age, now);
+  } else {
+    fail_with(whole.error().text);
   }
 }
 

@@ -62,7 +62,7 @@ class NodeShards final : private CommitReceiver,
   void post(Call call) { inbox_->post_always(std::move(call)); }
   // Gives a front the subscriptions of persistent sessions and the retained messages. Call this
   // before the front has clients.
-  void introduce(front::Front& front);
+  void introduce(front::Front& front, ThreadIndex index);
   // Estimates the memory of the retained messages by reading them all, before any thread starts.
   [[nodiscard]] std::size_t retained_bytes(std::size_t cache_bytes);
 
@@ -108,6 +108,9 @@ class NodeShards final : private CommitReceiver,
   // These are defined in node/shards/shard_ports.cc.
   class Here;   // The port of the I/O thread that runs the shard server.
   class There;  // The port of every other I/O thread.
+
+  void introduce_retained(front::Front& front, ByteView record, std::chrono::milliseconds age,
+                          Instant now);
   [[nodiscard]] std::unique_ptr<front::ShardPort> make_port(ThreadIndex thread);
 
   // A front sends this when it has no more requests.

@@ -25,12 +25,22 @@ constexpr std::uint32_t kNotCached = UINT32_MAX;
 // fields change in place, but never that topic.
 struct Kept {
   mutable mqtt::MessageRef message;
-  mutable PayloadPrint print = {};  // Only a stub has one.
-  mutable std::uint32_t cached_at = kNotCached;
+  mutable std::uint32_t stubbed_size = 0;
+  // A stub has its checksum here, and any other message its place in the cache. So a node of the
+  // tree has 48 bytes, and not 64.
+  mutable std::uint32_t word = kNotCached;
 
   const mqtt::Message* operator->() const { return &*message; }
-  [[nodiscard]] std::size_t bytes() const { return message->size_bytes() + print.size; }
+  [[nodiscard]] std::size_t bytes() const { return message->size_bytes() + stubbed_size; }
+  [[nodiscard]] bool is_cached() const { return stubbed_size == 0 && word != kNotCached; }
+  [[nodiscard]] PayloadPrint print() const {
+    return stubbed_size == 0 ? PayloadPrint() : PayloadPrint{stubbed_size, word};
+  }
 };
+
+Kept stub_with(mqtt::MessageRef stub, PayloadPrint print) {
+  return {std::move(stub), print.size, print.checksum};
+}
 
 struct ByTopic {
   using is_transparent = void;
@@ -46,13 +56,42 @@ struct ByTopic {
 
 using Messages = std::set<Kept, ByTopic>;
 
+// The payloads of these entries are on a disk too. The newest takes the place of one that leaves,
+// and the hand passes on, so it stays for a whole round.
+struct Cached {
+  void add(const Kept& kept) {
+    kept.word = static_cast<std::uint32_t>(all.size());
+    all.push_back(&kept);
+    bytes += kept->payload().size();
+  }
+  void remove(const Kept& kept) {
+    all[kept.word] = all.back();
+    all.back()->word = kept.word;
+    all.pop_back();
+    kept.word = kNotCached;
+    bytes -= kept->payload().size();
+  }
+  const Kept& next_to_leave() {
+    hand = hand < all.size() ? hand : 0;
+    return *all[hand++];
+  }
+
+  std::vector<const Kept*> all;
+  std::size_t hand = 0;
+  std::size_t bytes = 0;
+};
+
+// A read from the disk costs about the same at any size. So payloads up to this size may always
+// have half of the cache.
+constexpr std::size_t kSmallBytesMax = 256;
+
 // Number of entries that a slice may examine for each message that it may return.
 constexpr std::size_t kLooksPerMessage = 64;
 
 // MQTT-3.3.1-6, -7: an empty payload only removes the old message. So does an expiry interval of 0,
 // because such a message expires on arrival (E-076).
 bool is_kept(const Kept& kept) {
-  return (!kept->payload().empty() || kept.print.size > 0) && !kept->expired(kept->received());
+  return (!kept->payload().empty() || kept.stubbed_size > 0) && !kept->expired(kept->received());
 }
 
 // Returns the first entry at or after `place`. That is often the next entry, so it is tried first.
@@ -70,30 +109,28 @@ Messages::iterator advance_to(Messages& messages, Messages::iterator at, const P
 struct RetainedStore::State {
   explicit State(const RetainedLimits& its_limits) : limits(its_limits) {}
 
+  Cached& cache_of(std::size_t payload_bytes) {
+    return payload_bytes <= kSmallBytesMax ? small : large;
+  }
   void count(const Kept& kept, bool is_on_disk) {
     bytes += kept.bytes();
-    stubbed_bytes += kept.print.size;
+    stubbed_bytes += kept.stubbed_size;
     if (is_on_disk && kept->payload().size() >= kStubbedBytesMin) {
-      kept.cached_at = static_cast<std::uint32_t>(cache.size());
-      cache.push_back(&kept);
-      cached_bytes += kept->payload().size();
+      cache_of(kept->payload().size()).add(kept);
     }
   }
   void uncount(const Kept& kept) {
     bytes -= kept.bytes();
-    stubbed_bytes -= kept.print.size;
-    if (kept.cached_at != kNotCached) {
-      cache[kept.cached_at] = cache.back();
-      cache.back()->cached_at = kept.cached_at;
-      cache.pop_back();
-      kept.cached_at = kNotCached;
-      cached_bytes -= kept->payload().size();
+    stubbed_bytes -= kept.stubbed_size;
+    if (kept.is_cached()) {
+      cache_of(kept->payload().size()).remove(kept);
     }
   }
   void replace(const Kept& kept, Kept next, bool is_on_disk) {
     uncount(kept);
     kept.message = std::move(next.message);
-    kept.print = next.print;
+    kept.stubbed_size = next.stubbed_size;
+    kept.word = next.word;
     count(kept, is_on_disk);
   }
   Messages::iterator remove(Messages& messages, Messages::iterator at) {
@@ -141,11 +178,8 @@ struct RetainedStore::State {
   std::size_t size = 0;
   std::size_t bytes = 0;
   std::size_t stubbed_bytes = 0;
-  // The payloads of these entries are on a disk too. The newest takes the place of one that leaves,
-  // and the hand passes on, so it stays for a whole round.
-  std::vector<const Kept*> cache;
-  std::size_t hand = 0;
-  std::size_t cached_bytes = 0;
+  Cached small;
+  Cached large;
   std::string target;  // Scratch space of read().
 
   // The position at which remove_expired() continues.
@@ -180,11 +214,11 @@ RetainOutcome RetainedStore::set(TenantId tenant, mqtt::MessageRef message, bool
 }
 
 RetainOutcome RetainedStore::set_stub(TenantId tenant, mqtt::MessageRef stub, PayloadPrint print) {
-  return state_->set(tenant, {std::move(stub), print}, false);
+  return state_->set(tenant, stub_with(std::move(stub), print), false);
 }
 
 void RetainedStore::confirm(TenantId tenant, mqtt::TopicName topic, PayloadPrint print) {
-  if (const Kept* kept = state_->find(tenant, topic); kept != nullptr && kept->print.size == 0) {
+  if (const Kept* kept = state_->find(tenant, topic); kept != nullptr && kept->stubbed_size == 0) {
     state_->uncount(*kept);
     state_->count(*kept, PayloadPrint::of((*kept)->payload()) == print);
   }
@@ -192,21 +226,23 @@ void RetainedStore::confirm(TenantId tenant, mqtt::TopicName topic, PayloadPrint
 
 RetainedStore::Found RetainedStore::find(TenantId tenant, mqtt::TopicName topic) const {
   const Kept* kept = state_->find(tenant, topic);
-  return kept == nullptr ? Found() : Found{kept->message, kept->print};
+  return kept == nullptr ? Found() : Found{kept->message, kept->print()};
 }
 
 void RetainedStore::trim() {
   State& s = *state_;
-  while (s.cached_bytes > s.limits.cache_bytes) {
-    s.hand = s.hand < s.cache.size() ? s.hand : 0;
-    const Kept& kept = *s.cache[s.hand++];
-    s.replace(kept, {with_payload(*kept.message, {}), PayloadPrint::of(kept->payload())}, false);
+  while (s.small.bytes + s.large.bytes > s.limits.cache_bytes) {
+    const Kept& kept = (s.small.bytes > s.large.bytes ? s.small : s.large).next_to_leave();
+    s.replace(kept, stub_with(with_payload(*kept.message, {}), PayloadPrint::of(kept->payload())),
+              false);
   }
 }
 
 bool RetainedStore::has_cache_for(std::size_t payload_bytes) const {
+  State& s = *state_;
   return payload_bytes < kStubbedBytesMin ||
-         state_->cached_bytes + payload_bytes <= state_->limits.cache_bytes;
+         s.small.bytes + s.large.bytes + payload_bytes <= s.limits.cache_bytes ||
+         s.cache_of(payload_bytes).bytes + payload_bytes <= s.limits.cache_bytes / 2;
 }
 
 void RetainedStore::raise_limits_by_one(std::size_t bytes) {

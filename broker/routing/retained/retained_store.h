@@ -118,7 +118,7 @@ class RetainedStore {
   [[nodiscard]] std::size_t size() const;
   // Returns the sum of Message::size_bytes(), in which stubs count with their payloads.
   [[nodiscard]] std::size_t bytes() const;
-  // Returns it without those. The ordered set costs another 64 bytes per message.
+  // Returns it without those. The ordered set costs another 48 bytes per message.
   [[nodiscard]] std::size_t memory_bytes() const;
 
  private:

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstring>
 #include <string_view>
 
 namespace godwit::routing {
@@ -17,7 +18,13 @@ namespace godwit::routing {
 
 [[nodiscard]] inline bool topic_before(std::string_view a, std::string_view b) {
   const std::size_t both = std::min(a.size(), b.size());
-  for (std::size_t i = 0; i < both; ++i) {
+  // Topics that meet in a search have long common beginnings.
+  constexpr std::size_t kWord = 8;
+  std::size_t i = 0;
+  while (i + kWord <= both && std::memcmp(&a[i], &b[i], kWord) == 0) {
+    i += kWord;
+  }
+  for (; i < both; ++i) {
     if (a[i] != b[i]) {
       return topic_rank(a[i]) < topic_rank(b[i]);
     }

@@ -50,18 +50,32 @@ void Shard::store_retained(ByteView record, const MessageRecord& message) {
 }
 
 Result<void, ApplyError> Shard::for_each_retained(const VisitRetained& visit) {
-  reader_.read_all(Table::kRetained, keys_.prefix(), &records::decode_block,
-                   [&](ByteView key, const records::BlockView& row) {
-                     if (!writer_.has_changed(Table::kRetained, key)) {
-                       visit(row.time, row.messages);
-                     }
-                   });
-  writer_.for_each(Table::kRetained, [&](ByteView /*key*/, const Bytes* value) {
-    if (value != nullptr) {
-      const records::BlockView row = records::decode_block(*value).value();
-      visit(row.time, row.messages);
-    }
-  });
+  Bytes from;
+  return for_some_retained(from, SIZE_MAX, visit);
+}
+
+Result<void, ApplyError> Shard::for_some_retained(Bytes& from, std::size_t rows_max,
+                                                  const VisitRetained& visit) {
+  const Bytes first = from.empty() ? keys_.prefix() : from;
+  const std::size_t rows =
+      reader_.read_some(Table::kRetained, {keys_.prefix(), first, rows_max}, &records::decode_block,
+                        [&](ByteView key, const records::BlockView& row) {
+                          from.assign(key.begin(), key.end());
+                          if (!writer_.has_changed(Table::kRetained, key)) {
+                            visit(row.time, row.messages);
+                          }
+                        });
+  if (rows == rows_max) {
+    from.push_back(std::byte{0});
+  } else {
+    from.clear();
+    writer_.for_each(Table::kRetained, [&](ByteView /*key*/, const Bytes* value) {
+      if (value != nullptr) {
+        const records::BlockView row = records::decode_block(*value).value();
+        visit(row.time, row.messages);
+      }
+    });
+  }
   if (!reader_.error().empty()) {
     return fail(ApplyError{reader_.error()});
   }

@@ -1,8 +1,12 @@
 """Retained payloads leave the memory, and come back from the disk of any replica."""
 
+import pathlib
 import unittest
 
+from bench import growth
 from clients.cluster.large_payloads import PayloadTest, digests, stored_by
+from faults.failing_calls import Orders
+from kit.broker import program
 from kit.members import alone
 from kit.seeds import noise
 
@@ -51,6 +55,41 @@ class OnDisk(RetainedTest):
                     self.assertEqual({one["topic"]: one["payload_bytes"] for one in listed},
                                      {topic: len(payload) for topic, payload in VALUES.items()})
                 self.assertIn("0299", [one["payload"] for one in listed])
+
+    def test_a_start_reads_more_of_them_than_one_turn_of_each_shard(self):
+        values = {f"many/{number}": b"%040d" % number for number in range(5_000)}
+        node = self.make_steered(io_threads=2, **SMALL_CACHE)[0]
+        node.command = alone(node.command)
+        self.start(node)
+        self.wait_until_ready(node)
+        growth.publish(node, values.items(), retain=True)
+        self.stop(node)
+        self.start(node)
+        self.wait_until_ready(node)
+        reader = self.admitted(node, "")
+        reader.subscribe("many/#")
+        self.assertEqual({one.topic: one.payload for one in (reader.receive_message() for _ in values)}, values)
+        reader.expect_silence()
+
+    def test_other_clients_are_served_while_the_disk_answers_no_read(self):
+        orders, count = Orders(), 200
+        node = self.make_nodes(SMALL_CACHE | {"storage.memory_bytes": "8 MiB"})[0]
+        node.command = [*orders.obeyed_by(pathlib.Path(program()).parent), *alone(node.command)]
+        self.start(node)
+        self.wait_until_ready(node)
+        other = self.admitted(node, "")
+        for number in range(count):  # They exceed the store's own cache, and each second one lies in pieces.
+            self.assertEqual(other.publish(f"state/{number}", noise((20, 200)[number % 2] << 10, number), 1, True), 0)
+        other.subscribe("live", qos=1)
+        orders.strike(1, "pause", "read", pause_seconds=3600)
+        self.admitted(node, "").subscribe("state/#")
+        tasks = pathlib.Path(f"/proc/{node.process.pid}/task")
+        self.wait(lambda: any((one / "comm").read_text() == "row-reader\n" and "nanosleep" in (one / "wchan").read_text()
+                              for one in tasks.iterdir()), "a read to hang")
+        self.assertEqual(self.admitted(node, "").publish("live", b"still served", 1, True), 0)
+        self.assertEqual(other.receive_message().payload, b"still served")
+        self.assertLess(node.metric("godwit_retained_disk_reads_total"), count)
+        node.kill()
 
     def test_an_edge_node_and_nodes_without_the_shard_ask_a_replica_also_when_one_is_dead(self):
         nodes = self.start_spread(5, SMALL_CACHE)

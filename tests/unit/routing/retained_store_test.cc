@@ -298,6 +298,24 @@ TEST(RetainedCache, keeps_what_is_not_on_disk_and_counts_stubs_for_the_limits) {
   EXPECT_EQ(store.memory_bytes(), store.bytes());
 }
 
+TEST(RetainedCache, keeps_small_payloads_in_its_half_while_large_ones_pass) {
+  RetainedStore store({.cache_bytes = 10'000});
+  const auto fill = [&](const std::string& prefix, std::size_t size) {
+    std::size_t kept = 0;
+    for (int number = 0; number < 50; ++number) {
+      store.set(kTenant, message(prefix + std::to_string(number), std::string(size, 'x')), true);
+      store.trim();
+    }
+    for (int number = 0; number < 50; ++number) {
+      kept += store.find(kTenant, name("s" + std::to_string(number))).message->payload().size();
+    }
+    return kept;
+  };
+  EXPECT_EQ(fill("s", 100), 5'000);
+  EXPECT_EQ(fill("l", 1'000), 5'000);
+  EXPECT_FALSE(store.has_cache_for(100));
+}
+
 TEST(RetainedCache, lets_a_payload_go_only_while_the_shard_has_that_one) {
   const std::string on(40, '1');
   const std::string off(40, '0');
