@@ -29,7 +29,8 @@ struct MemberReport {
     kLeft = 3,       // The member has left the group.
     kFinished = 4,   // The member's client has acknowledged some messages.
     kHolds = 5,      // The member has messages that came straight (from feature level 3 on).
-    // These pass between the parts of a group, and `finished` names the question.
+    // These pass between the parts of a group, and `finished` names the question. The limits of an
+    // answer say how much the part may give up.
     kBare = 6,    // A further part has no member.
     kGoesOn = 7,  // The group has had a member that was not in that part.
     kEnded = 8,   // It has not, so it has ended with the last member of that part.

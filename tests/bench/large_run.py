@@ -4,8 +4,9 @@ All devices have a persistent session with one subscription and a Keep Alive of 
 every two minutes. A tenth of them leaves before the kill, so that eight nodes have room for the others.
 It takes a quarter of an hour and 8 GB of memory.
 
-The exit status is 1 if an acknowledged message or a session was lost, if a client of another node was cut off, or if a
-client of the dead node was away for more than a minute.
+The exit status is 1 if an acknowledged message was lost, if a connection broke that the kill has not ended, or if a
+client of the dead node was away for more than a minute. It is 1 too if one of these clients has lost its session, or
+one of 20,000 absent clients, which return at the end.
 """
 
 import argparse
@@ -36,6 +37,7 @@ NODES = 9
 GENERATORS = 10  # Each has the same limit of open files as a node.
 BACKENDS = 2  # Those of a generator share its devices' messages.
 AWAY_SECONDS_MAX = 60
+ABSENT_SAMPLE = 20_000
 LIMIT_SECONDS = 3_000
 SETTINGS = ("storage.ballast_bytes=0", "limits.queue_messages_max=1000000")
 GROUPS = '[[group]]\nsubscription = "$share/*"\nparts = 3\n'
@@ -49,12 +51,13 @@ class Run:
         self._generators: list[subprocess.Popen] = []
         self._reports: list[dict] = []
         self.notes: list[str] = []
+        self._killed_with_node = 0
 
     def play(self) -> None:
         nodes, seconds = self._nodes, self._arguments.seconds
         print(line(HEAD), line(["---", *["---:"] * (len(HEAD) - 1)]), sep="\n")
         self._phase("empty", lambda: time.sleep(min(seconds, shares.IDLE_SECONDS)))
-        self._phase(f"{self._absent():,} absent sessions are made", self._make_sessions)
+        self._phase(f"{self._absent():,} absent sessions are made", lambda: self._visit(self._absent()))
         self._phase("the devices connect", self._connect)
         self._phase("steady", lambda: time.sleep(seconds))
         self._phase("a tenth leaves", lambda: self._finish(self._generators.pop()))
@@ -67,6 +70,9 @@ class Run:
             self._finish(self._generators.pop())
         nodes.check_alive()
         self._judge()
+        sample = min(self._absent(), ABSENT_SAMPLE)
+        if (present := self._visit(sample)) != sample:
+            raise measure.LoadFailed(f"only {present:,} of {sample:,} absent clients have found their sessions")
 
     def _each(self) -> int:
         """Returns the devices of one generator. Eight nodes keep a hundredth of their places free."""
@@ -76,11 +82,11 @@ class Run:
     def _absent(self) -> int:
         return max(GENERATORS, self._arguments.sessions - GENERATORS * (self._each() + BACKENDS))
 
-    def _make_sessions(self) -> None:
-        load = Generators.load(self._nodes)
-        faultless(load.run(mode="connrate", count=self._absent(), subscriptions=1, kept="subscribers", qos=1, protocol=5,
-                           ports=self._nodes.all_ports, client_id="absent", prefix="absent",
-                           concurrency=min(self._each(), 4_000), limit=LIMIT_SECONDS))
+    def _visit(self, count: int) -> int:
+        """So many of the absent clients connect, subscribe and leave. Returns how many had a session."""
+        return faultless(Generators.load(self._nodes).run(
+            mode="connrate", count=count, subscriptions=1, kept="subscribers", qos=1, protocol=5, ports=self._nodes.all_ports,
+            client_id="absent", prefix="absent", concurrency=min(self._each(), 4_000), limit=LIMIT_SECONDS))["sessions_present"]
 
     def _connect(self) -> None:
         load = Generators.load(self._nodes)
@@ -96,6 +102,7 @@ class Run:
             self._read(generator)
 
     def _be_dead(self) -> None:
+        self._killed_with_node = int(self._nodes.home.metric("godwit_connections"))
         self._nodes.home.kill()
         time.sleep(self._arguments.seconds)
 
@@ -151,8 +158,10 @@ class Run:
         last = [{"faults": measure.faults_of(one) | ({"away": one["away"]} if one["away"] else {})}
                 for one in self._reports if "lost" in one]
         faultless({"faults": measure.sum_of_faults(last)})
-        if not total("returned") or not total("accepted") or away > AWAY_SECONDS_MAX:
-            raise measure.LoadFailed(f"no message was acknowledged, no client came back, or one took more than {AWAY_SECONDS_MAX} s")
+        if total("returned") != self._killed_with_node:
+            raise measure.LoadFailed(f"the kill has ended {self._killed_with_node:,} connections, which is another number")
+        if not total("accepted") or away > AWAY_SECONDS_MAX:
+            raise measure.LoadFailed(f"no message was acknowledged, or a client was away for more than {AWAY_SECONDS_MAX} s")
 
 
 def parse(words: Sequence[str]) -> argparse.Namespace:

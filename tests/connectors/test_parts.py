@@ -145,12 +145,13 @@ class Groups(ConnectorTest):
         self.godwit.publish(readings(range(3000, 4000)))
         self.expect_all(worker, range(3000, 4000))
 
-    def test_a_single_node_has_the_whole_backlog_of_a_backup(self):
+    def test_a_single_node_has_the_whole_backlog_of_a_backup_even_above_its_own_limit(self):
         self.godwit = self.start_godwit(group(6), 3)
         self.member("worker", GROUP).disconnect()
         self.godwit.publish(readings(range(1000)))
         file, cluster = str(self.make_folder() / "backup"), self.godwit.nodes[0].folder
         self.godwit = self.make_godwit()
+        self.godwit.configure("[limits]\nqueue_messages_max = 400\n")
         for command, folder in (("backup", cluster), ("restore", self.godwit.nodes[0].folder)):
             done = run(command, file, "--directory", str(folder))
             self.assertEqual(done.returncode, 0, done.stderr)

@@ -86,9 +86,10 @@ class Groups {
   void tell_part(TenantId tenant, records::GroupId to, const records::MemberReport& news);
   void answer_part(TenantId tenant, records::GroupId first, records::MemberReport news);
   void hear_first_part(TenantId tenant, records::GroupId id, const records::MemberReport& news);
+  void ask_again_after(DurableSession& part, std::chrono::seconds pause);
   void stop_asking(DurableSession& part);
   // Hands over or drops some of the messages that were asked about. Returns whether none is left.
-  bool give_up_some(DurableSession& part, bool to_first_part);
+  bool give_up_some(DurableSession& part, const records::MemberReport& answer);
 
   // Returns the message without its groups, and with its lifetime reduced by the time that it has
   // waited here. An expired message has QoS 0 (grow_older). Returns nothing, and the replica fails,

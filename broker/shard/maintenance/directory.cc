@@ -100,6 +100,7 @@ session::QueueFacts Directory::waiting_in(std::uint64_t group) {
     waiting.messages += one->queue.size();
     waiting.bytes += one->row.queued_bytes;
     waiting.messages_max = one->is_bare_part() ? 0 : one->row.queue_messages_max;
+    waiting.bytes_max = one->row.queue_bytes_max;
   }
   return waiting;
 }

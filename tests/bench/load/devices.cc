@@ -162,7 +162,7 @@ void Devices::on_publish(Connection& /*connection*/, const Publish& publish) {
   }
 }
 
-// After a refusal, the device's next publish has the same number.
+// After a refusal, the device sends the same message again in its next turn to publish.
 void Devices::on_answer(Connection& connection, const Ack& ack) {
   Client& client = client_of(connection);
   if (client.published_ns == 0) {

@@ -166,8 +166,10 @@ Outcome<std::vector<GroupFacts*>> count_part(const Call& call, ShardReader& shar
     for (std::size_t at = 0; at < std::min(some.size(), waiting->size()); ++at) {
       some[at]->waiting_messages += (*waiting)[at].messages;
       some[at]->waiting_bytes += (*waiting)[at].bytes;
-      if (place < shard_count && (*waiting)[at].messages_max > 0) {
-        some[at]->parts = index + 1U;
+      // A part without members has only the limit of bytes. Its messages count, but it does not.
+      if (place < shard_count &&
+          ((*waiting)[at].messages_max > 0 || (*waiting)[at].bytes_max > 0)) {
+        some[at]->parts = (*waiting)[at].messages_max > 0 ? index + 1U : some[at]->parts;
         found.push_back(some[at]);
       }
     }

@@ -81,6 +81,14 @@ std::map<std::string, Bits> stored_routes(Brokers& brokers, const History& histo
   return routes;
 }
 
+bool has_waiting_part(shard::Shard& shard) {
+  bool waits = false;
+  shard.sessions().for_each([&](const shard::DurableSession& one) {
+    waits = waits || (!one.row.ended && one.awaits_first_part());
+  });
+  return waits;
+}
+
 // Returns the first problem of a node that runs.
 template <class Look>
 std::string look_at_each(Brokers& brokers, Look look) {
@@ -127,6 +135,9 @@ std::string look_at_waits(Brokers& brokers) {
       if (led != nullptr && (led->replica->shard().outboxes().bytes() > 0 ||
                              !led->replica->shard().wills().all().empty())) {
         return fmt::format("an outbox or a will waits in shard {}", known.id().value());
+      }
+      if (led != nullptr && has_waiting_part(led->replica->shard())) {
+        return fmt::format("a part of a group waits in shard {}", known.id().value());
       }
     }
     return {};
