@@ -52,11 +52,12 @@ class Shard {
   // Visits the retained messages of this shard's topics in no order, expired ones included. Each
   // record comes with the time from which its lifetime counts.
   using VisitRetained = std::function<void(records::ShardTime time, ByteView record)>;
-  Result<void, ApplyError> for_each_retained(const VisitRetained& visit);
-  // Does the same in steps, between which no entry may be applied. `from` is empty at first, and
-  // again after the last step.
-  Result<void, ApplyError> for_some_retained(Bytes& from, std::size_t rows_max,
-                                             const VisitRetained& visit);
+  // With `steps`, a call reads only some rows. No entry may be applied between such calls.
+  struct Steps {
+    std::size_t rows_max = SIZE_MAX;
+    Bytes from = {};  // It is empty at first, and again after the last step.
+  };
+  Result<void, ApplyError> for_each_retained(const VisitRetained& visit, Steps* steps = nullptr);
 
   // --- queries for the leader --------------------------------------------------------------------
 

@@ -280,25 +280,20 @@ void NodeShards::introduce(front::Front& front, ThreadIndex index) {
     }
   }
   const Instant now = clock_.now();
+  const bool reads_values = settings().reads_values;
   const auto read = read_retained(its_shards, [&](ByteView record, std::chrono::milliseconds age) {
-    introduce_retained(front, record, age, now);
+    if (!records::ref_in(record)) {
+      front.know_retained(as_text(record), age, now);
+    } else if (const auto stub = reads_values ? records::stub_of(record, SIZE_MAX) : std::nullopt) {
+      front.know_retained(*stub, age, now);
+    } else if (const auto whole = shard_server::whole_record(store_.rows(), as_text(record))) {
+      front.know_retained(*whole, age, now);
+    } else {
+      fail_with(whole.error().text);
+    }
   });
   if (!read) {
     fail_with(read.error().text);
-  }
-}
-
-void NodeShards::introduce_retained(front::Front& front, ByteView record,
-                                    std::chrono::milliseconds age, Instant now) {
-  if (!records::ref_in(record)) {
-    front.know_retained(as_text(record), age, now);
-  } else if (const auto stub =
-                 settings().reads_values ? records::stub_of(record, SIZE_MAX) : std::nullopt) {
-    front.know_retained(*stub, age, now);
-  } else if (const auto whole = shard_server::whole_record(store_.rows(), as_text(record))) {
-    front.know_retained(*whole, age, now);
-  } else {
-    fail_with(whole.error().text);
   }
 }
 

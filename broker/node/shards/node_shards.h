@@ -108,9 +108,6 @@ class NodeShards final : private CommitReceiver,
   // These are defined in node/shards/shard_ports.cc.
   class Here;   // The port of the I/O thread that runs the shard server.
   class There;  // The port of every other I/O thread.
-
-  void introduce_retained(front::Front& front, ByteView record, std::chrono::milliseconds age,
-                          Instant now);
   [[nodiscard]] std::unique_ptr<front::ShardPort> make_port(ThreadIndex thread);
 
   // A front sends this when it has no more requests.

@@ -21,7 +21,9 @@ constexpr unsigned kThreadsMax = 3;
 class Turns {
  public:
   Turns(const std::vector<shard::Shard*>& shards, const TakeRetained& take) : take_(take) {
-    std::ranges::for_each(shards, [&](shard::Shard* one) { waiting_.push_back({one, {}}); });
+    std::ranges::for_each(shards, [&](shard::Shard* one) {
+      waiting_.push_back({one, {kRowsATurn}});
+    });
   }
 
   // Returns false if no shard waits for a turn any more.
@@ -37,7 +39,7 @@ class Turns {
       hand_over(gathered);
       if (!done) {
         result_ = std::move(done);
-      } else if (!turn.from.empty()) {
+      } else if (!turn.steps.from.empty()) {
         waiting_.push_back(std::move(turn));
       }
     }
@@ -48,7 +50,7 @@ class Turns {
  private:
   struct Turn {
     shard::Shard* shard;
-    Bytes from;
+    shard::Shard::Steps steps;
   };
   struct Gathered {
     Bytes records;
@@ -56,15 +58,15 @@ class Turns {
   };
 
   Result<void, shard::ApplyError> read(Turn& turn, Gathered& gathered) {
-    return turn.shard->for_some_retained(
-        turn.from, kRowsATurn, [&](records::ShardTime time, ByteView record) {
-          append(gathered.records, record);
-          gathered.sizes_and_ages.emplace_back(record.size(), turn.shard->time() - time);
-          if (gathered.records.size() >= kGatheredBytesMax) {
-            const std::lock_guard lock(mutex_);
-            hand_over(gathered);
-          }
-        });
+    const auto gather = [&](records::ShardTime time, ByteView record) {
+      append(gathered.records, record);
+      gathered.sizes_and_ages.emplace_back(record.size(), turn.shard->time() - time);
+      if (gathered.records.size() >= kGatheredBytesMax) {
+        const std::lock_guard lock(mutex_);
+        hand_over(gathered);
+      }
+    };
+    return turn.shard->for_each_retained(gather, &turn.steps);
   }
 
   void hand_over(Gathered& gathered) {

@@ -49,13 +49,10 @@ void Shard::store_retained(ByteView record, const MessageRecord& message) {
   }
 }
 
-Result<void, ApplyError> Shard::for_each_retained(const VisitRetained& visit) {
-  Bytes from;
-  return for_some_retained(from, SIZE_MAX, visit);
-}
-
-Result<void, ApplyError> Shard::for_some_retained(Bytes& from, std::size_t rows_max,
-                                                  const VisitRetained& visit) {
+Result<void, ApplyError> Shard::for_each_retained(const VisitRetained& visit, Steps* steps) {
+  Steps one_step;
+  const std::size_t rows_max = (steps == nullptr ? one_step : *steps).rows_max;
+  Bytes& from = (steps == nullptr ? one_step : *steps).from;
   const Bytes first = from.empty() ? keys_.prefix() : from;
   const std::size_t rows =
       reader_.read_some(Table::kRetained, {keys_.prefix(), first, rows_max}, &records::decode_block,
