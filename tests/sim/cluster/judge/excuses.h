@@ -42,6 +42,7 @@ enum class Excuse : std::uint8_t {
   kRetainedInFlight,
   kLostForOthers,
   kThreeWitnesses,
+  kRetainedWillWaits,
 };
 
 struct Quotation {
@@ -101,6 +102,8 @@ inline constexpr auto kExcuses = std::to_array<Quotation>({
     {Excuse::kLostForOthers, "clustering.md",
      "Its clients are disconnected then, also at nodes that still reach it."},
     {Excuse::kThreeWitnesses, "clustering.md", "there are only three witnesses, and all must run"},
+    {Excuse::kRetainedWillWaits, "clustering.md",
+     "is published when the shard returns, to those who are subscribed then"},
 });
 
 }  // namespace godwit::cluster_sim

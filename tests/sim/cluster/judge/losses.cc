@@ -87,14 +87,27 @@ class Losses {
       return;
     }
     const bool is_direct = std::min(floor, message.qos) == 0;
-    if (is_direct ? may_miss_direct(session, message, *period)
-                  : may_miss_stored(session, message, *period)) {
+    if ((is_direct ? may_miss_direct(session, message, *period)
+                   : may_miss_stored(session, message, *period)) ||
+        outcome_.excuses(Excuse::kRetainedWillWaits, has_left_before(session, message, *period))) {
       return;
     }
     outcome_.find(is_direct ? "lost-at-qos-0" : "lost",
                   fmt::format("{} never got {}#{} of {} on {}", session.name(),
                               message.is_will ? "the will " : "", message.number,
                               message.client().word(0), message.topic));
+  }
+
+  // The will was parked for the lost shard of its topic, and the session has unsubscribed since.
+  [[nodiscard]] bool has_left_before(const Session& session, const Message& will,
+                                     Period period) const {
+    return will.is_will && will.retain && period.until != kNever &&
+           std::ranges::any_of(history_.troubles, [&](const Trouble& one) {
+             return one.kind == Trouble::kNoLeader && one.period.meets({period.until}) &&
+                    (one.shards & bit(history_.shard_of(will.topic))) != 0 &&
+                    session.cover(will, {period.from, later(one.period.until, kTransit)}).floor ==
+                        kNoQos;
+           });
   }
 
   bool may_miss_direct(const Session& session, const Message& message, Period period) {

@@ -26,6 +26,8 @@ class Outage {
   }
 
   void check() {
+    // A lost shard keeps its witnesses, while the meta group may get more voters.
+    const bool had_three_witnesses = has_three_witnesses();
     stage_.fleet.gather(places_);
     stage_.pass(kLeasesEnd);
     find_lost_shards();
@@ -38,7 +40,8 @@ class Outage {
         !stage_.await(kServiceMax / 2, [&] { return look_at_nodes() + look_at_routes(); })
              .empty() &&
         (stage_.outcome.excuses(Excuse::kFurtherFault, may_lack_witnesses()) ||
-         stage_.outcome.excuses(Excuse::kThreeWitnesses, has_three_witnesses()) ||
+         stage_.outcome.excuses(Excuse::kThreeWitnesses,
+                                had_three_witnesses || has_three_witnesses()) ||
          stage_.outcome.excuses(Excuse::kReplicasBehind, are_replicas_behind()))) {
       return;
     }
@@ -131,10 +134,10 @@ class Outage {
   }
 
   [[nodiscard]] bool has_three_witnesses() const {
-    const membership::State& state = *stage_.members.newest();
-    return history_.plan.line.has("zones") && state.is_spread() &&
-           state.nodes.size() > membership::kMostVoters &&
-           state.placement.front().voters().size() == membership::kVoters;
+    const membership::State* state = stage_.members.newest();
+    return history_.plan.line.has("zones") && state != nullptr && state->is_spread() &&
+           state->nodes.size() > membership::kMostVoters &&
+           state->placement.front().voters().size() == membership::kVoters;
   }
 
   // A replica that has lost its power may have applied less than the outlines of other nodes have.
