@@ -9,10 +9,11 @@ add_room(node
           shards/backup/backup_exchange.cc shards/backup/backup_job.cc shards/client_drain.cc
           shards/cluster_steering.cc shards/cluster_view.cc
           shards/feature_level.cc shards/leader_watch.cc shards/membership_log.cc
-          shards/node_peers.cc shards/node_shards.cc shards/retained_start.cc shards/old_copy_watch.cc shards/shard_ports.cc
+          shards/node_peers.cc shards/node_shards.cc shards/old_copy_watch.cc shards/shard_ports.cc
           status/cpu_grant.cc status/operations.cc status/span_export.cc
           store/backup_files.cc store/commit_thread.cc store/disk_failure.cc store/node_store.cc
-          store/node_time.cc store/peer_disks.cc store/row_reader.cc store/shard_store.cc store/storage_probe.cc
+          store/node_time.cc store/peer_disks.cc store/retained/retained_start.cc
+          store/retained/row_reader.cc store/shard_store.cc store/storage_probe.cc
           store/edge_store.cc store/stored_shards.cc store/volatile_store.cc
           shards/workers/lent_turns.cc shards/workers/worker_threads.cc
   HEADERS listeners/gateway_settings.h listeners/listeners.h node.h reload.h serve.h start_log.h
@@ -25,10 +26,11 @@ add_room(node
           process/io_share.h process/service_manager.h process/stop_request.h
           shards/backup/backup_exchange.h shards/backup/backup_job.h shards/client_drain.h
           shards/cluster_steering.h shards/cluster_view.h shards/leader_watch.h
-          shards/membership_log.h shards/node_peers.h shards/node_shards.h shards/retained_start.h shards/old_copy_watch.h
+          shards/membership_log.h shards/node_peers.h shards/node_shards.h shards/old_copy_watch.h
           status/cpu_grant.h status/operations.h status/span_export.h
           store/backup_files.h store/commit_thread.h store/disk_failure.h store/node_store.h
-          store/node_time.h store/peer_disks.h store/row_reader.h store/shard_store.h store/storage_probe.h
+          store/node_time.h store/peer_disks.h store/retained/retained_start.h
+          store/retained/row_reader.h store/shard_store.h store/storage_probe.h
           store/edge_store.h store/stored_shards.h store/volatile_store.h
           shards/workers/lent_turns.h shards/workers/mail_budget.h shards/workers/worker_threads.h
   MAY_USE base os mqtt access crypto routing front records session shard gateway coap door net admin storage rocksdb membership replica

@@ -13,7 +13,7 @@
 #include "base/os/exit_code.h"
 #include "broker/config/sources/sizing.h"
 #include "broker/mqtt/text/connector_names.h"
-#include "broker/node/shards/retained_start.h"
+#include "broker/node/store/retained/retained_start.h"
 #include "broker/shard_server/driver_options.h"
 #include "broker/shard_server/payloads/whole_records.h"
 

@@ -35,7 +35,7 @@
 #include "broker/node/shards/workers/mail_budget.h"
 #include "broker/node/store/commit_thread.h"
 #include "broker/node/store/node_store.h"
-#include "broker/node/store/row_reader.h"
+#include "broker/node/store/retained/row_reader.h"
 #include "broker/shard_server/shard_turn.h"
 
 namespace godwit::node {

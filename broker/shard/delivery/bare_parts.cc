@@ -14,7 +14,7 @@
 namespace godwit::shard {
 namespace {
 
-using Kind = records::MemberReport::Kind;
+using records::MemberReport;
 
 constexpr auto kAskAgainAfter = std::chrono::minutes(1);
 constexpr auto kAskForRoomAfter = std::chrono::seconds(2);
@@ -41,7 +41,7 @@ std::uint64_t room_for_one(std::uint64_t used, std::uint64_t limit) {
 
 }  // namespace
 
-void Groups::tell_part(TenantId tenant, records::GroupId to, const records::MemberReport& news) {
+void Groups::tell_part(TenantId tenant, records::GroupId to, const MemberReport& news) {
   const ShardId shard = records::shard_of(to, needs_.setup.shard_count);
   send(tenant, {.client_id = {}, .filter = {}, .group = to, .group_shard = shard}, news, true);
 }
@@ -53,7 +53,7 @@ void Groups::ask_first_part(DurableSession& part) {
   ask_again_after(part, kAskAgainAfter);
   // The row's count may still be 1, and a report leaves out a part that is whole.
   tell_part(part.row.tenant, first_part_of(part),
-            {.kind = Kind::kBare,
+            {.kind = MemberReport::Kind::kBare,
              .finished = question_of(part),
              .part = {part.row.part.index, mqtt::kPartsMax}});
 }
@@ -64,11 +64,11 @@ void Groups::ask_again_after(DurableSession& part, std::chrono::seconds pause) {
   needs_.sessions.touch(part);
 }
 
-void Groups::answer_part(TenantId tenant, records::GroupId first, records::MemberReport news) {
+void Groups::answer_part(TenantId tenant, records::GroupId first, MemberReport news) {
   const DurableSession* group = needs_.sessions.find(tenant, records::client_id_of(first));
   const std::uint8_t least = group == nullptr ? 0 : group->row.least_parts;
   const bool goes_on = least != 0 && least <= news.part.index && !planted(Mutant::kBarePartEnds);
-  news.kind = goes_on ? Kind::kGoesOn : Kind::kEnded;
+  news.kind = goes_on ? MemberReport::Kind::kGoesOn : MemberReport::Kind::kEnded;
   const std::uint64_t messages =
       goes_on ? room_for_one(group->queue.size(), group->row.queue_messages_max) : kRoundMessages;
   const std::uint64_t bytes =
@@ -78,13 +78,12 @@ void Groups::answer_part(TenantId tenant, records::GroupId first, records::Membe
   tell_part(tenant, records::part_of(first, news.part.index), news);
 }
 
-void Groups::hear_first_part(TenantId tenant, records::GroupId id,
-                             const records::MemberReport& news) {
+void Groups::hear_first_part(TenantId tenant, records::GroupId id, const MemberReport& news) {
   DurableSession* part = needs_.sessions.find(tenant, records::client_id_of(id));
   if (part == nullptr || !part->awaits_first_part() || news.finished != question_of(*part)) {
     return;
   }
-  const bool goes_on = news.kind == Kind::kGoesOn;
+  const bool goes_on = news.kind == MemberReport::Kind::kGoesOn;
   if (!goes_on && part->is_bare_part() && part->row.next_sequence == part->row.asked_before) {
     needs_.end_session(*part);  // E-032: the queued messages are dropped with the group.
     return;
@@ -109,7 +108,7 @@ void Groups::stop_asking(DurableSession& part) {
   }
 }
 
-bool Groups::give_up_some(DurableSession& part, const records::MemberReport& answer) {
+bool Groups::give_up_some(DurableSession& part, const MemberReport& answer) {
   const records::GroupId first = first_part_of(part);
   std::size_t bytes = 0;
   for (std::size_t count = 0; count < answer.queue_messages_max && bytes < answer.queue_bytes_max;
@@ -121,7 +120,7 @@ bool Groups::give_up_some(DurableSession& part, const records::MemberReport& ans
     }
     const records::QueuedMessage oldest = needs_.delivery.take_oldest(part)->message;
     bytes += oldest.size_bytes;
-    if (answer.kind == Kind::kEnded) {
+    if (answer.kind == MemberReport::Kind::kEnded) {
       ++needs_.entry.effects->dropped.session_ended;
     } else if (const auto body = needs_.bodies.read(oldest.body)) {
       rare_branch<"a part hands a message to the first">();

@@ -53,8 +53,8 @@ class RunningNode {
       mailboxes.push_back(&shares_.back()->thread().mailbox());
     }
     shards_->connect(mailboxes, shares_.front()->thread().waker());
-    for (const auto& share : shares_) {
-      shards_->introduce(share->front());
+    for (std::uint16_t index = 0; const auto& share : shares_) {
+      shards_->introduce(share->front(), ThreadIndex(index++));
       share->thread().connect(mailboxes);
     }
     shards_->start();

@@ -1,4 +1,4 @@
-#include "broker/node/shards/retained_start.h"
+#include "broker/node/store/retained/retained_start.h"
 
 #include <algorithm>
 #include <deque>

@@ -1,4 +1,4 @@
-#include "broker/node/store/row_reader.h"
+#include "broker/node/store/retained/row_reader.h"
 
 #include <utility>
 
