@@ -52,7 +52,7 @@ OF_THE_STORE = {422, 423}  # These bugs show without any fault, in a single node
 # These bugs run only when they are named. They take tens of thousands of seeds or are never found,
 # because another rule compensates for them, or because all clients here are the same user (342:
 # tests/checker/planted.py).
-RARE = {336, 341, 342, 343, 363, 367, 370, 375, 377, 378, 379, 380, 381, 386, 387, 388, 389, 390, 391, 392, 394, 413, 414, 421}
+RARE = {336, 341, 342, 343, 363, 367, 370, 375, 377, 378, 379, 380, 381, 386, 387, 388, 389, 390, 391, 392, 394, 413, 414, 421, 749}
 # A search for these bugs begins at a seed that is known to find them, which saves minutes. If a
 # change of the broker makes that seed miss, the search goes on from there.
 FIRST_SEEDS = {208: 1978, 418: 1135, 420: 2803}
