@@ -1,5 +1,6 @@
 """Each bridge runs in Mosquitto, and in Godwit after `godwit import mosquitto`. Both must do the same."""
 
+import re
 import time
 import unittest
 
@@ -64,7 +65,17 @@ class Cases:
         return found
 
     def expect_retained(self, port, wanted):
-        wait_until(lambda: time.sleep(0.05) or self.retained(port) == wanted, f"the retained messages {wanted}")
+        differences = []
+
+        def has_them():
+            time.sleep(0.05)
+            differences[:] = sorted(self.retained(port).items() ^ wanted.items())
+            return not differences
+
+        try:
+            wait_until(has_them, f"{len(wanted)} retained messages")
+        except AssertionError as error:
+            raise AssertionError(f"{error}; {len(differences)} are missing or not wanted: {differences[:10]}") from error
 
     def test_retained_states_cross_at_each_connection_both_ways(self):
         for version in (V3, V5):
@@ -195,7 +206,9 @@ class InGodwit(Cases, ConnectorTest):
         states = {f"s/{number}": b"%d" % number for number in range(25_000)}
         self.godwit.stream(states.items(), retain=True)
         self.road.is_open = True
-        wait_until(lambda: time.sleep(0.2) or self.far.log().count("Received PUBLISH from site") >= len(states), "the copy")
+        # A state that is still on its way into the queue when the bridge connects crosses twice.
+        topics = re.compile(r"Received PUBLISH from site \(.*'(s/\d+)'")
+        wait_until(lambda: time.sleep(0.2) or states.keys() == set(topics.findall(self.far.log())), "the copy")
         self.expect_retained(self.far.port, states)
 
     def test_a_retained_message_that_ends_connections_stops_no_copy(self):
