@@ -83,8 +83,9 @@ bool Outflow::is_bad_copy(const Held& held) {
   return false;
 }
 
+// An age is the difference of two times in whole milliseconds, so it may be almost one too high.
 bool Outflow::is_outdated(const Held& held) const {
-  return !held.outlasts_outage && held.published < up_since_;
+  return !held.outlasts_outage && held.published + std::chrono::milliseconds(1) < up_since_;
 }
 
 void Outflow::interrupt() {

@@ -32,9 +32,10 @@ class ConnectorSession : public testing::Test, private Clock {
                           .properties = mqtt::PropertiesView::from_checked(properties)});
   }
 
-  void give(std::uint16_t sequence, std::string_view topic = "t") {
+  void give(std::uint16_t sequence, std::string_view topic = "t",
+            std::uint64_t age_milliseconds = 0) {
     Bytes place;
-    mqtt::PropertiesWriter(place).pair({}, mqtt::QueuePlace{sequence, 77}.text());
+    mqtt::PropertiesWriter(place).pair({}, mqtt::QueuePlace{sequence, 77, age_milliseconds}.text());
     receive(mqtt::Publish{.topic = mqtt::TopicName::from_checked(topic),
                           .properties = mqtt::PropertiesView::from_checked(place),
                           .packet_id = mqtt::PacketId(sequence),
@@ -146,6 +147,17 @@ TEST_F(ConnectorSession, ATargetCannotForgeLettersOrUseWildcards) {
   session.publish({.topic = "$dead/x"});
   session.publish({.topic = "a#"});
   EXPECT_THAT(sent(), ElementsAre("$dead/invalid_topic/%24dead%2fx", "$dead/invalid_topic/a%23"));
+}
+
+TEST_F(ConnectorSession, AnAgeThatWasRoundedUpOutdatesNoMessage) {
+  definition.clean_session = true;
+  session.target_is_up();
+  time += std::chrono::microseconds(300);
+  give(1, "older", 2);
+  give(2, "newer", 1);
+  const Outgoing* first = session.out().next();
+  ASSERT_NE(first, nullptr);
+  EXPECT_EQ(first->publish.topic.text(), "newer");
 }
 
 TEST_F(ConnectorSession, TheRateSpacesMessages) {
