@@ -11,7 +11,7 @@ Bytes encode(const MemberReport& news) {
   put_big_endian(bytes, news.finished, 4);
   put_big_endian(bytes, news.queue_messages_max, 4);
   put_big_endian(bytes, news.queue_bytes_max, 8);
-  if (!news.part.is_whole() || news.when_full != WhenFull::kUnsaid) {
+  if (news.part.number() != 0 || news.when_full != WhenFull::kUnsaid) {
     put_big_endian(bytes, news.part.number(), 2);
     put_big_endian(bytes, static_cast<std::uint64_t>(news.when_full), 1);
   }

@@ -51,11 +51,9 @@ void Groups::ask_first_part(DurableSession& part) {
     part.row.asked_before = part.row.next_sequence = records::after(part.row.next_sequence);
   }
   ask_again_after(part, kAskAgainAfter);
-  // The row's count may still be 1, and a report leaves out a part that is whole.
-  tell_part(part.row.tenant, first_part_of(part),
-            {.kind = MemberReport::Kind::kBare,
-             .finished = question_of(part),
-             .part = {part.row.part.index, mqtt::kPartsMax}});
+  tell_part(
+      part.row.tenant, first_part_of(part),
+      {.kind = MemberReport::Kind::kBare, .finished = question_of(part), .part = part.row.part});
 }
 
 void Groups::ask_again_after(DurableSession& part, std::chrono::seconds pause) {
