@@ -16,6 +16,14 @@ PublishSource source_of(const records::MessageRecord& will, Instant now) {
           .received = now};
 }
 
+// P-22: until its PUBCOMP, a QoS 2 message may be on its way through the shard of the session. A
+// will at that QoS then has to take the same way.
+bool may_overtake(const SessionSlot& slot) {
+  const InShard& its = *slot.in_shard;
+  return slot.is_durable() && its.will->message->qos() == mqtt::Qos::kExactlyOnce &&
+         slot.session.received_qos2.size() + its.unanswered.size() > 0;
+}
+
 }  // namespace
 
 // E-021: a will is authorized again, because users, bans and rules may have changed since CONNECT.
@@ -92,7 +100,7 @@ void Wills::publish_at_stop(std::span<const records::WillToMatch> waiting, Insta
     }
     // A session that outlives the process keeps its will delay (MQTT-3.1.3-9).
     const bool is_delayed = its->will->delay_seconds != 0 && slot.session.is_persistent();
-    if (!is_delayed || needs_.settings.shards.is_in_memory) {
+    if ((!is_delayed && !may_overtake(slot)) || needs_.settings.shards.is_in_memory) {
       const mqtt::Message& will = *its->will->message;
       publish_at_stop({slot.session.subject(), !slot.session.by_certificate},
                       mqtt::to_publish(will, will.received()),
