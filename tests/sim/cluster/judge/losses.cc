@@ -9,6 +9,9 @@ namespace godwit::cluster_sim {
 
 namespace {
 
+// So long a message whose publisher does not wait may stay behind others in its lane.
+constexpr Duration kLaneBacklog = 5 * kTransit;
+
 std::set<const Message*> live_in(const std::vector<Arrival>& arrivals) {
   std::set<const Message*> all;
   for (const Arrival& one : arrivals) {
@@ -61,7 +64,7 @@ class Losses {
     if (!message.is_will) {
       Period period{message.sent(), message.completed};
       if (message.is_answered_early()) {
-        period.until = later(period.until, 5 * kTransit);  // Its lane may have a backlog.
+        period.until = later(period.until, kLaneBacklog);
         period.until = history_.feels(Trouble::kFault, period) ? kNever : period.until;
       }
       return std::min(message.taken, message.completed) == kNever ? std::nullopt
@@ -236,7 +239,8 @@ class Losses {
 
   // A message is committed soon unless there is trouble, and no later fault may lose it.
   void judge_queued_qos0(const Connector& connector, const Message& message) {
-    const Period way{message.sent(), later(message.completed, 2 * kTransit)};
+    const Duration lane = history_.plan.line.has("tight") ? kLaneBacklog : 2 * kTransit;
+    const Period way{message.sent(), later(message.completed, lane)};
     if (message.completed == kNever || message.sent() < connector.subscribed || message.is_will ||
         message.expires || message.removes || !reads_letters(message) ||
         history_.feels(Trouble::kFault | Trouble::kNoLeader | Trouble::kFullDisk, way)) {

@@ -199,6 +199,11 @@ class Outage {
     while (!wrong.empty() && history_.now < began_ + kBacklogMax && works_off_backlog()) {
       wrong = stage_.await(kTransit, look);
     }
+    // A loan outlasts its lender for a moment, so the routes may have been known only at first.
+    if (!wrong.empty() && !look_at_routes().empty() &&
+        stage_.outcome.excuses(Excuse::kFurtherFault, may_lack_witnesses())) {
+      return false;
+    }
     stage_.outcome.find(lost_ == 0 ? "stalls-with-majorities" : kind, wrong);
     return wrong.empty();
   }
