@@ -20,6 +20,8 @@ struct KeyLess {
 struct KeyRange {
   Bytes first;
   Bytes end;
+  // A scan of such a range may be long and is seldom repeated, so a store need not cache its rows.
+  bool is_read_once = false;
 
   [[nodiscard]] bool contains(ByteView key) const;
 };

@@ -29,7 +29,8 @@ add_room(node
           shards/membership_log.h shards/node_peers.h shards/node_shards.h shards/old_copy_watch.h
           status/cpu_grant.h status/operations.h status/span_export.h
           store/backup_files.h store/commit_thread.h store/disk_failure.h store/node_store.h
-          store/node_time.h store/peer_disks.h store/retained/retained_start.h
+          store/node_time.h store/peer_disks.h store/retained/retained_size.h
+          store/retained/retained_start.h
           store/retained/row_reader.h store/shard_store.h store/storage_probe.h
           store/edge_store.h store/stored_shards.h store/volatile_store.h
           shards/workers/lent_turns.h shards/workers/mail_budget.h shards/workers/worker_threads.h

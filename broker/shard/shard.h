@@ -11,6 +11,7 @@
 #pragma once
 
 #include <functional>
+#include <memory>
 #include <set>
 #include <string>
 
@@ -55,7 +56,8 @@ class Shard {
   // With `steps`, a call reads only some rows. No entry may be applied between such calls.
   struct Steps {
     std::size_t rows_max = SIZE_MAX;
-    Bytes from = {};  // It is empty at first, and again after the last step.
+    // It is null at first, and again after the last step. One cursor lets the store read ahead.
+    std::unique_ptr<storage::Cursor> cursor = nullptr;
   };
   Result<void, ApplyError> for_each_retained(const VisitRetained& visit, Steps* steps = nullptr);
 

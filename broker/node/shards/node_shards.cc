@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "base/os/exit_code.h"
+#include "base/os/processors.h"
 #include "broker/config/sources/sizing.h"
 #include "broker/mqtt/text/connector_names.h"
 #include "broker/node/store/retained/retained_start.h"
@@ -66,7 +67,7 @@ shard_server::ServerIdentity make_identity(ShardStore& store, std::uint16_t thre
 
 // Calls `job` with every number below `count`, on as many threads as there are processors. Reading
 // a shard is slow (a million sessions take seconds), and shards are read independently.
-void on_all_processors(const os::CgroupLimits& cgroup, std::size_t count,
+void on_all_processors(std::size_t processors, std::size_t count,
                        const std::function<void(std::size_t)>& job) {
   std::atomic<std::size_t> next = 0;
   const auto work = [&] {
@@ -74,9 +75,6 @@ void on_all_processors(const os::CgroupLimits& cgroup, std::size_t count,
       job(i);
     }
   };
-  const std::size_t processors = cgroup.cpu_millicores.has_value()
-                                     ? (*cgroup.cpu_millicores + 999) / 1'000
-                                     : std::thread::hardware_concurrency();
   std::vector<std::thread> others;
   while (others.size() + 1 < std::min(processors, count)) {
     others.emplace_back(work);
@@ -94,6 +92,7 @@ void on_all_processors(const os::CgroupLimits& cgroup, std::size_t count,
 NodeShards::NodeShards(ShardStore& store, const config::Config& config, const Log& log)
     : store_(store),
       log_(log),
+      processors_(os::usable_processors(config.cgroup)),
       identity_(make_identity(store, config.io_threads, clock_)),
       shard_server_({store.rows(), clock_, random_, raft_probe_, metrics_}, identity_,
                     make_limits(config, store), make_driver_options(config, store)),
@@ -141,7 +140,7 @@ Result<std::unique_ptr<NodeShards>, Problems> NodeShards::load(ShardStore& store
   std::unique_ptr<NodeShards> shards(new NodeShards(store, config, log));
   if (store.plan().is_edge) {
     shards->start_edge();
-  } else if (auto added = shards->add_shards(config.cgroup); !added) {
+  } else if (auto added = shards->add_shards(); !added) {
     return fail(std::move(added.error()));
   }
   shards->shard_server_.set_policy(policy);
@@ -163,12 +162,15 @@ Result<std::unique_ptr<NodeShards>, Problems> NodeShards::load(ShardStore& store
   return shards;
 }
 
-Result<void, Problems> NodeShards::add_shards(const os::CgroupLimits& cgroup) {
+Result<void, Problems> NodeShards::add_shards() {
   std::vector<FoundReplica> found = store_.take_shards();
   using ShardReplica = Result<std::unique_ptr<shard_server::ShardReplica>, shard::ApplyError>;
   std::vector<ShardReplica> replicas(found.size());
-  on_all_processors(cgroup, found.size(),
-                    [&](std::size_t i) { replicas[i] = shard_server_.shards().read(found[i]); });
+  retained_sizes_.resize(found.size());
+  on_all_processors(processors_, found.size(), [&](std::size_t i) {
+    replicas[i] = shard_server_.shards().read(
+        found[i], [&](records::ShardTime, ByteView record) { retained_sizes_[i].add(record); });
+  });
   if (!store_.plan().is_alone()) {
     if (auto started = start_member(found); !started) {
       return started;
@@ -281,7 +283,7 @@ void NodeShards::introduce(front::Front& front, ThreadIndex index) {
   }
   const Instant now = clock_.now();
   const bool reads_values = settings().reads_values;
-  const auto read = read_retained(its_shards, [&](ByteView record, std::chrono::milliseconds age) {
+  const auto take = [&](ByteView record, std::chrono::milliseconds age) {
     if (!records::ref_in(record)) {
       front.know_retained(as_text(record), age, now);
     } else if (const auto stub = reads_values ? records::stub_of(record, SIZE_MAX) : std::nullopt) {
@@ -291,40 +293,34 @@ void NodeShards::introduce(front::Front& front, ThreadIndex index) {
     } else {
       fail_with(whole.error().text);
     }
-  });
-  if (!read) {
+  };
+  if (const auto read = read_retained(its_shards, processors_, take); !read) {
     fail_with(read.error().text);
   }
 }
 
 std::size_t NodeShards::retained_bytes(std::size_t cache_bytes) {
-  std::size_t bytes = 0;
-  std::size_t payloads = 0;  // These may leave the memory.
-  std::size_t held = 0;
+  std::vector<shard::Shard*> held;
   for (const shard_server::LocalShard& local : shard_server_.shards()) {
-    ++held;
-    const auto read =
-        local.replica->shard().for_each_retained([&](records::ShardTime, ByteView record) {
-          BigEndianReader reader(record);
-          if (const auto message = records::take_record(reader);
-              !message || message->tenant != kOwnTenant) {
-            bytes += sizeof(mqtt::Message) + records::whole_size(record);
-            const auto ref = records::ref_in(record);
-            const std::size_t size =
-                ref ? ref->size : message.value_or(records::MessageRecord()).payload.size();
-            payloads += size >= routing::kStubbedBytesMin ? size : 0;
-          }
-        });
-    if (!read) {
+    held.push_back(&local.replica->shard());
+  }
+  // A node of a cluster has counted them when it looked for damage.
+  if (!identity_.is_clustered) {
+    retained_sizes_.assign(1, {});
+    const auto add = [&](ByteView record, auto /*age*/) { retained_sizes_.front().add(record); };
+    if (const auto read = read_retained(held, processors_, add); !read) {
       fail_with(read.error().text);
     }
   }
   // The fronts also get those of the shards without a replica here, which have about as many.
-  const auto of_all = [&](std::size_t some) {
-    return some * store_.shard_count() / std::max<std::size_t>(held, 1);
+  const auto of_all = [&](std::size_t RetainedSize::*field) {
+    std::size_t sum = 0;
+    std::ranges::for_each(retained_sizes_, [&](const RetainedSize& size) { sum += size.*field; });
+    return sum * store_.shard_count() / std::max<std::size_t>(held.size(), 1);
   };
-  return of_all(bytes - payloads) +
-         std::min(of_all(payloads), settings().reads_values ? cache_bytes : SIZE_MAX);
+  return of_all(&RetainedSize::resident_bytes) +
+         std::min(of_all(&RetainedSize::payload_bytes),
+                  settings().reads_values ? cache_bytes : SIZE_MAX);
 }
 
 Result<void, Problems> NodeShards::listen(const config::ClusterConfig& config,

@@ -35,6 +35,7 @@
 #include "broker/node/shards/workers/mail_budget.h"
 #include "broker/node/store/commit_thread.h"
 #include "broker/node/store/node_store.h"
+#include "broker/node/store/retained/retained_size.h"
 #include "broker/node/store/retained/row_reader.h"
 #include "broker/shard_server/shard_turn.h"
 
@@ -63,7 +64,8 @@ class NodeShards final : private CommitReceiver,
   // Gives a front the subscriptions of persistent sessions and the retained messages. Call this
   // before the front has clients.
   void introduce(front::Front& front, ThreadIndex index);
-  // Estimates the memory of the retained messages by reading them all, before any thread starts.
+  // Estimates the memory of the retained messages, before any thread starts. A single node reads
+  // them all for that.
   [[nodiscard]] std::size_t retained_bytes(std::size_t cache_bytes);
 
   // Listens for the other nodes of a cluster, which are heard from `start` on. The error lists
@@ -117,7 +119,7 @@ class NodeShards final : private CommitReceiver,
   using Inbox = Mailbox<InboxItem>;
 
   NodeShards(ShardStore& store, const config::Config& config, const Log& log);
-  [[nodiscard]] Result<void, Problems> add_shards(const os::CgroupLimits& cgroup);
+  [[nodiscard]] Result<void, Problems> add_shards();
   [[nodiscard]] Result<void, Problems> start_member(const std::vector<FoundReplica>& shards);
   void start_edge();
   // Runs the shard server of a standalone node until every shard has its leader here, has attached
@@ -143,6 +145,8 @@ class NodeShards final : private CommitReceiver,
 
   ShardStore& store_;
   const Log log_;
+  const std::size_t processors_;  // A start may keep so many busy.
+  std::vector<RetainedSize> retained_sizes_;
   os::BootClock clock_;
   crypto::KernelRandom random_;
   MetricSheet metrics_;

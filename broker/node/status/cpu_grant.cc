@@ -5,7 +5,6 @@
 #include <set>
 #include <sstream>
 #include <string>
-#include <thread>
 
 #include "base/os/processors.h"
 
@@ -55,9 +54,7 @@ admin::CpuGrant find_cpu_grant(const os::ReadKernelFile& read, std::uint64_t cor
 }
 
 admin::CpuGrant own_cpu_grant() {
-  const std::uint32_t allowed = os::allowed_processors();
-  return find_cpu_grant(kernel_file_text,
-                        allowed > 0 ? allowed : std::thread::hardware_concurrency());
+  return find_cpu_grant(kernel_file_text, os::usable_processors({}));
 }
 
 }  // namespace godwit::node

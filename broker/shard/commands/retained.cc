@@ -51,21 +51,19 @@ void Shard::store_retained(ByteView record, const MessageRecord& message) {
 
 Result<void, ApplyError> Shard::for_each_retained(const VisitRetained& visit, Steps* steps) {
   Steps one_step;
-  const std::size_t rows_max = (steps == nullptr ? one_step : *steps).rows_max;
-  Bytes& from = (steps == nullptr ? one_step : *steps).from;
-  const Bytes first = from.empty() ? keys_.prefix() : from;
-  const std::size_t rows =
-      reader_.read_some(Table::kRetained, {keys_.prefix(), first, rows_max}, &records::decode_block,
-                        [&](ByteView key, const records::BlockView& row) {
-                          from.assign(key.begin(), key.end());
-                          if (!writer_.has_changed(Table::kRetained, key)) {
-                            visit(row.time, row.messages);
-                          }
-                        });
-  if (rows == rows_max) {
-    from.push_back(std::byte{0});
-  } else {
-    from.clear();
+  auto& [rows_max, cursor] = steps == nullptr ? one_step : *steps;
+  if (cursor == nullptr) {
+    storage::KeyRange range = storage::with_prefix(keys_.prefix());
+    range.is_read_once = true;
+    cursor = reader_.rows().scan(Table::kRetained, std::move(range));
+  }
+  const auto visit_stored = [&](ByteView key, const records::BlockView& row) {
+    if (!writer_.has_changed(Table::kRetained, key)) {
+      visit(row.time, row.messages);
+    }
+  };
+  if (reader_.read_on(*cursor, rows_max, &records::decode_block, visit_stored) < rows_max) {
+    cursor.reset();
     writer_.for_each(Table::kRetained, [&](ByteView /*key*/, const Bytes* value) {
       if (value != nullptr) {
         const records::BlockView row = records::decode_block(*value).value();

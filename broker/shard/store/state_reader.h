@@ -48,15 +48,21 @@ class StateReader {
   std::size_t read_some(storage::Table table, const Part& part,
                         Result<Value, records::RecordError> (*decode)(ByteView), Visit visit) {
     const auto cursor = reader_.scan(table, storage::with_prefix_from(part.prefix, part.first));
-    for (std::size_t count = 0; count < part.rows_max; ++count) {
-      const auto row = next(*cursor);
+    return read_on(*cursor, part.rows_max, decode, std::move(visit));
+  }
+  // Does the same with the next rows of a cursor of rows().
+  template <class Value, class Visit>
+  std::size_t read_on(storage::Cursor& cursor, std::size_t rows_max,
+                      Result<Value, records::RecordError> (*decode)(ByteView), Visit visit) {
+    for (std::size_t count = 0; count < rows_max; ++count) {
+      const auto row = next(cursor);
       auto value = row ? take(decode(row->value), row->key) : std::nullopt;
       if (!value) {
         return count;
       }
       visit(row->key, *std::move(value));
     }
-    return part.rows_max;
+    return rows_max;
   }
 
   // Returns a decoder's value. If decoding has failed, keeps the error and returns nothing.

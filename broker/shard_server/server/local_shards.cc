@@ -93,7 +93,7 @@ LocalShards::LocalShards(const ServerPorts& ports, const ServerIdentity& identit
 }
 
 Result<std::unique_ptr<ShardReplica>, shard::ApplyError> LocalShards::read(
-    FoundReplica& found) const {
+    FoundReplica& found, const shard::Shard::VisitRetained& look) const {
   const auto make = [&] {
     const ShardReplica::Start start{found.recovered.applied, replica::end_of(found.recovered).index,
                                     found.generation};
@@ -103,7 +103,7 @@ Result<std::unique_ptr<ShardReplica>, shard::ApplyError> LocalShards::read(
   auto loaded = found.id == raft::ReplicaId() ? Result<void, shard::ApplyError>() : replica->load();
   if (loaded && identity_.is_clustered) {
     // The fronts get the retained messages later, when it is too late to give the replica up.
-    loaded = replica->shard().for_each_retained([](records::ShardTime, ByteView) {});
+    loaded = replica->shard().for_each_retained(look);
   }
   loaded = loaded ? check_payloads(store_, replica->shard(), found.recovered.entries) : loaded;
   if (loaded) {

@@ -91,8 +91,10 @@ class LocalShards {
 
   // Reads the stored state of a shard. This is slow, and several threads may each read a shard.
   // In a cluster, a state that cannot be read is given up: `found` then has no id, and says why.
+  // All retained messages are read there too, and shown to `look`.
   [[nodiscard]] Result<std::unique_ptr<ShardReplica>, shard::ApplyError> read(
-      FoundReplica& found) const;
+      FoundReplica& found,
+      const shard::Shard::VisitRetained& look = [](records::ShardTime, ByteView) {}) const;
   // Shards are added in the order of their numbers.
   void add(std::unique_ptr<ShardReplica> replica, FoundReplica found);
   // Sets the id of a node that was admitted.

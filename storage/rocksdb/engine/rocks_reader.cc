@@ -12,6 +12,7 @@ class RocksCursor final : public Cursor {
       : range_(std::move(range)), end_(slice(range_.end)) {
     rocksdb::ReadOptions options;
     options.snapshot = snapshot;
+    options.fill_cache = !range_.is_read_once;
     // Without an upper bound, the iterator would step through removed rows after the range before
     // it reports the end.
     options.iterate_upper_bound = range_.end.empty() ? nullptr : &end_;

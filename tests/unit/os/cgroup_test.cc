@@ -4,6 +4,8 @@
 
 #include <map>
 
+#include "base/os/processors.h"
+
 namespace godwit::os {
 namespace {
 
@@ -14,6 +16,12 @@ CgroupLimits cgroup_with(const char* groups, const char* mounts,
   files["/proc/self/cgroup"] = groups;
   files["/proc/self/mountinfo"] = mounts;
   return find_cgroup_limits([&](const std::string& path) { return files[path]; });
+}
+
+TEST(Cgroup, AQuotaLowersTheUsableProcessorsButNeverRaisesThem) {
+  EXPECT_EQ(usable_processors({.cpu_millicores = 1}), 1);
+  EXPECT_EQ(usable_processors({.cpu_millicores = 100'000'000}), allowed_processors());
+  EXPECT_EQ(usable_processors({}), allowed_processors());
 }
 
 TEST(Cgroup, Version2TakesTheLowestLimitOfAllAncestors) {

@@ -286,6 +286,22 @@ TEST(RocksStore, frees_its_cache_only_while_it_is_hardly_read) {
   EXPECT_EQ(read_large_rows(rows.store(), 3), 0);
 }
 
+TEST(RocksStore, caches_no_rows_that_are_read_once) {
+  Rows rows;
+  put_large_rows(rows.store());
+  rows.reopen();
+  rows.reopen();  // The first has written a table, and read it into the cache to check it.
+  const auto cached_by_scan = [&](bool is_read_once) {
+    const std::uint64_t before = rows.store().stats().block_cache_bytes;
+    const auto cursor = rows.store().scan(Table::kQueue, {{}, {}, is_read_once});
+    while (cursor->next().value()) {
+    }
+    return rows.store().stats().block_cache_bytes - before;
+  };
+  EXPECT_LT(cached_by_scan(true), 1'000'000);
+  EXPECT_GT(cached_by_scan(false), 4'000'000);
+}
+
 TEST(RocksStore, keeps_no_new_table_in_its_cache_while_it_is_not_read) {
   Rows rows;
   put_large_rows(rows.store());

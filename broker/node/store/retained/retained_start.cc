@@ -2,8 +2,9 @@
 
 #include <algorithm>
 #include <deque>
+#include <map>
 #include <mutex>
-#include <thread>
+#include <string>
 #include <utility>
 
 #include "base/threads/runner.h"
@@ -11,18 +12,20 @@
 namespace godwit::node {
 namespace {
 
-// Each shard has topics from all over the front's tree. While the shards take turns, they insert
-// near each other, where the tree is in the CPU's cache.
-constexpr std::size_t kRowsATurn = 256;
+// Each shard has topics from all over the front's tree. The shard that is furthest behind takes the
+// next short turn, so all insert near each other, where the tree is in the CPU's cache.
+constexpr std::size_t kRowsATurn = 32;
+// A store that takes fewer turns for each shard is not worth further threads.
+constexpr std::size_t kTurnsAlone = 8;
 constexpr std::size_t kGatheredBytesMax = std::size_t{1} << 20U;
 // More threads would only wait for `take`.
-constexpr unsigned kThreadsMax = 3;
+constexpr std::size_t kThreadsMax = 3;
 
 class Turns {
  public:
   Turns(const std::vector<shard::Shard*>& shards, const TakeRetained& take) : take_(take) {
     std::ranges::for_each(shards, [&](shard::Shard* one) {
-      waiting_.push_back({one, {kRowsATurn}});
+      waiting_.emplace(std::string(), Turn{one, {kRowsATurn}});
     });
   }
 
@@ -31,16 +34,15 @@ class Turns {
     Gathered gathered;
     std::unique_lock lock(mutex_);
     for (; count > 0 && !waiting_.empty() && result_; --count) {
-      Turn turn = std::move(waiting_.front());
-      waiting_.pop_front();
+      auto next = waiting_.extract(waiting_.begin());
       lock.unlock();
-      auto done = read(turn, gathered);
+      auto done = read(next.mapped(), gathered, next.key());
       lock.lock();
       hand_over(gathered);
       if (!done) {
         result_ = std::move(done);
-      } else if (!turn.steps.from.empty()) {
-        waiting_.push_back(std::move(turn));
+      } else if (next.mapped().steps.cursor != nullptr) {
+        waiting_.insert(std::move(next));
       }
     }
     return !waiting_.empty();
@@ -57,8 +59,13 @@ class Turns {
     std::vector<std::pair<std::size_t, std::chrono::milliseconds>> sizes_and_ages;
   };
 
-  Result<void, shard::ApplyError> read(Turn& turn, Gathered& gathered) {
+  Result<void, shard::ApplyError> read(Turn& turn, Gathered& gathered, std::string& reached) {
+    std::size_t rows = 0;
     const auto gather = [&](records::ShardTime time, ByteView record) {
+      if (BigEndianReader reader(record); ++rows == kRowsATurn) {
+        const auto message = records::take_record(reader);
+        reached = message ? message->topic.text() : reached;
+      }
       append(gathered.records, record);
       gathered.sizes_and_ages.emplace_back(record.size(), turn.shard->time() - time);
       if (gathered.records.size() >= kGatheredBytesMax) {
@@ -81,18 +88,18 @@ class Turns {
 
   std::mutex mutex_;  // Guards the following fields, and the calls of `take_`.
   const TakeRetained& take_;
-  std::deque<Turn> waiting_;
+  std::multimap<std::string, Turn> waiting_;  // The key is the topic that the shard has reached.
   Result<void, shard::ApplyError> result_;
 };
 
 }  // namespace
 
 Result<void, shard::ApplyError> read_retained(const std::vector<shard::Shard*>& shards,
-                                              const TakeRetained& take) {
+                                              std::size_t processors, const TakeRetained& take) {
   Turns turns(shards, take);
-  if (turns.take_turns(shards.size())) {
-    std::deque<ThreadRunner> helpers(
-        std::clamp(std::thread::hardware_concurrency(), 1U, kThreadsMax) - 1);
+  if (turns.take_turns(kTurnsAlone * shards.size())) {
+    // One thread more than processors keeps them busy while the disk is read.
+    std::deque<ThreadRunner> helpers(std::min(processors, kThreadsMax - 1));
     for (ThreadRunner& helper : helpers) {
       helper.start("retained-start", [&] { turns.take_turns(SIZE_MAX); });
     }

@@ -14,6 +14,6 @@ using TakeRetained = std::function<void(ByteView record, std::chrono::millisecon
 
 // Nothing else may use the shards meanwhile. Any of the threads calls `take`, but one at a time.
 [[nodiscard]] Result<void, shard::ApplyError> read_retained(
-    const std::vector<shard::Shard*>& shards, const TakeRetained& take);
+    const std::vector<shard::Shard*>& shards, std::size_t processors, const TakeRetained& take);
 
 }  // namespace godwit::node
