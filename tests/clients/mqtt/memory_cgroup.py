@@ -4,6 +4,8 @@ import pathlib
 import tempfile
 import unittest
 
+from kit.broker import run
+
 MOUNT = pathlib.Path("/sys/fs/cgroup")
 
 
@@ -11,6 +13,8 @@ class MemoryCgroup:
     """Programs that start with `wrapper` run in a child of the limited group, as those of a pod do."""
 
     def __init__(self, test, limit_bytes):
+        if not run("version").stdout.rstrip().endswith(("release)", "debug)")):
+            raise unittest.SkipTest("a sanitizer takes memory that the broker does not count")
         groups = dict(line.split(":", 2)[1:] for line in pathlib.Path("/proc/self/cgroup").read_text().splitlines())
         is_v1 = "memory" in groups
         own = f"{MOUNT}/memory{groups['memory']}" if is_v1 else f"{MOUNT}{groups.get('', '')}"

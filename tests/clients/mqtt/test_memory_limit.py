@@ -4,8 +4,10 @@ import json
 import subprocess
 import unittest
 
+from bench import growth
 from kit.administration import WithClients
-from kit.broker import BrokerTest, environment, program, run
+from kit.broker import BrokerTest, environment, program
+from kit.members import MembersTest, events
 from kit.seeds import noise
 from memory_cgroup import MemoryCgroup
 
@@ -17,8 +19,6 @@ QUOTA_EXCEEDED = 0x97
 
 class MemoryLimit(WithClients, BrokerTest):
     def setUp(self):
-        if not run("version").stdout.rstrip().endswith(("release)", "debug)")):
-            self.skipTest("a sanitizer takes memory that the broker does not count")
         self.cgroup = MemoryCgroup(self, LIMIT)
 
     def start(self, *flags):
@@ -92,6 +92,20 @@ class MemoryLimit(WithClients, BrokerTest):
         broker = self.start("--directory", str(earlier.folder / "godwit-data"), "--set", "storage.ballast_bytes=0")
         broker.wait_for_event("memory_budget_raised")
         self.assertEqual(self.connected(broker, "reader", "retained/7").receive_message().payload, PAYLOAD)
+
+
+class OfAMember(MembersTest):
+    def test_it_raises_its_budget_for_the_retained_messages_that_it_has(self):
+        cgroup, count, size = MemoryCgroup(self, 384 << 20), 2_400, 20 << 10
+        node = self.start_nodes()[0]
+        growth.publish(node, ((f"many/{number}", bytes(size)) for number in range(count)), retain=True)
+        self.wait(lambda: node.metric("godwit_retained_bytes") >= count * size, "its replicas to have them")
+        self.stop(node)
+        node.command = [*cgroup.wrapper, *node.command]
+        self.start(node)
+        self.wait_until_ready(node)
+        [raised] = events(node, "memory_budget_raised")
+        self.assertGreater(int(raised["memory_budget_bytes"]), count * size)
 
 
 if __name__ == "__main__":
