@@ -157,6 +157,9 @@ void SimClient::listen_to_formers() {
 
 void SimClient::exchange() {
   listen_to_formers();
+  if (socket_ != nullptr && socket_->closed) {
+    connection_->socket_closed = std::min(connection_->socket_closed, history_.now);
+  }
   if (socket_ == nullptr || (laziness_ > 0 && !chance.one_in(laziness_))) {
     return;
   }

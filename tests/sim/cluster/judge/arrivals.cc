@@ -83,8 +83,9 @@ class Arrivals {
     const Connection& its = *arrival.message->attempts.front().connection;
     const Duration delay =
         std::chrono::seconds(its.client->has("clean") ? 0 : its.client->number("will_delay"));
-    if (its.ended == kNever || (arrival.at + kTransit < its.ended + delay &&
-                                !history_.feels(Trouble::kFault, {its.opened, arrival.at}))) {
+    const Instant ended = std::min(its.ended, its.socket_closed);
+    if (ended == kNever || (arrival.at + kTransit < ended + delay &&
+                            !history_.feels(Trouble::kFault, {its.opened, arrival.at}))) {
       find("early-will", arrival, "before that will was due");
     }
     // A refusal that closes the connection also discards the DISCONNECT behind it.
@@ -113,6 +114,14 @@ class Arrivals {
     }
   }
 
+  // The node of the will's connection has begun to stop before the first copy.
+  [[nodiscard]] bool is_will_during_stop(const Arrival& first, const Arrival& second) const {
+    const std::size_t place = second.message->attempts.front().connection->place;
+    return second.message->is_will && second.qos == 0 && first.connection == second.connection &&
+           second.connection->place == place &&
+           history_.has(Trouble::kEnd, {first.at, first.at}, bit(place));
+  }
+
   // Each attempt at QoS 1 makes a copy. A copy is resent once on each connection, under its id.
   void judge_repeat(const Arrival& arrival, const std::vector<const Arrival*>& before) {
     const Message& message = *arrival.message;
@@ -130,6 +139,8 @@ class Arrivals {
     const bool is_new = is_new_copy(&arrival);
     const std::size_t attempts = message.qos == 1 ? message.attempts.size() : 1;
     if (!outcome_.excuses(Excuse::kRepeatAtQos1, copies.size() <= attempts) &&
+        !outcome_.excuses(Excuse::kWillInSlowStop,
+                          before.size() == 1 && is_will_during_stop(*before.front(), arrival)) &&
         !(arrival.qos == 0 && before.front()->connection != arrival.connection &&
           std::cmp_less(std::ranges::count(before, arrival.connection, &Arrival::connection),
                         attempts) &&

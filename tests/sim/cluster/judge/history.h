@@ -65,6 +65,7 @@ struct Connection {
   bool said_goodbye = false;
   Instant goodbye_heard = kNever;  // The broker has read the DISCONNECT, and closed the connection.
   bool is_closed_by_broker = false;
+  Instant socket_closed = kNever;  // A lazy client notices it later.
   std::optional<mqtt::ReasonCode> reason = {};
   const Connection* next = nullptr;
 

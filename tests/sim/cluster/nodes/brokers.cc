@@ -14,7 +14,7 @@ constexpr Duration kLookInterval = std::chrono::milliseconds(100);
 constexpr std::size_t kStepsMax = 100'000;
 
 void add_dropped(const Machine& machine, std::map<std::string, std::size_t>& sums) {
-  for (const char* reason : {"queue_full", "expired", "session_ended"}) {
+  for (const char* reason : {"queue_full", "expired", "session_ended", "qos0_not_queued"}) {
     sums[reason] +=
         static_cast<std::size_t>(machine.node->metric("godwit_messages_dropped_total", reason));
   }
