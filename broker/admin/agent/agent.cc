@@ -300,7 +300,12 @@ Outcome<ListenersQuestion::Reply> Agent::reply_to(const ListenersQuestion& /*que
 
 Outcome<ReloadFacts> Agent::reply_to(const ReloadQuestion& /*question*/) {
   ReloadFacts reply;
-  return after(visits_.service([&] { reply = host_.reload(); }), reply);
+  auto visited = visits_.service([&] { reply = host_.reload(); });
+  if (visited && reply.applied) {
+    // A front takes its mail in order, so it has the new rules and rates when it answers.
+    visited = visits_.fronts([](front::Front&, front::Turn&) {});
+  }
+  return after(visited, reply);
 }
 
 Outcome<LogLevelsReply> Agent::reply_to(const LogLevelsQuestion& question) {
