@@ -9,6 +9,7 @@ from connectors.targets.webhook import Webhook
 from connectors.traffic import Publisher, number_of
 from kit import mqtt_packets as mqtt
 from kit.broker import run
+from kit.members import with_settings
 
 KEPT = {"clean": False, "properties": {"session_expiry_interval": 3600}}
 GROUP = "$share/g/telemetry/#"
@@ -26,9 +27,13 @@ class Connectors(ConnectorTest):
     def config(self, **options):
         return connector("hook", "webhook", url=self.hook.url, out=["telemetry/#"], batch_messages_max=50, **options)
 
-    def start(self, nodes=1, **options):
+    def start(self, nodes=1, settings=None, **options):
         self.hook = self.enterContext(Webhook())
-        self.godwit = self.start_godwit(self.config(**options), nodes)
+        self.godwit = self.make_godwit(nodes)
+        for node in self.godwit.nodes:
+            node.command = with_settings(node.command, settings or {})
+        self.godwit.configure(self.config(**options))
+        self.godwit.start()
         return self.godwit.expect_status("hook", state="running", is_subscribed=True, parts=options.get("parts", 1))
 
     def expect_in_order(self, count):
@@ -37,7 +42,7 @@ class Connectors(ConnectorTest):
         self.assertEqual(sorted(numbers, key=lambda number: number % 40), sorted(range(count), key=lambda number: number % 40))
 
     def test_parts_run_on_all_nodes_and_each_topic_keeps_its_order_over_a_kill(self):
-        self.start(3, parts=6)
+        self.start(3, {"storage.shards": 4}, parts=6)  # Only a power of two makes their shards consecutive.
 
         def owners():
             return {one["owner"] for one in self.godwit.ctl("connectors", "show", "hook", "--json")["each_part"]} - {None}
