@@ -3,7 +3,7 @@ add_room(admin
           agent/agent.cc agent/node_status.cc agent/scans.cc agent/stored_access.cc
           agent/shard_answers.cc agent/trace_logs.cc agent/visits.cc
           api/api.cc api/arguments.cc api/call.cc api/continuation.cc api/access/flapping_routes.cc api/openapi.cc api/route.cc
-          api/cluster/level_rise.cc api/cluster/outage_routes.cc api/shard_reader.cc
+          api/cluster/level_rise.cc api/cluster/outage_routes.cc api/cluster/shard_reader.cc
           api/masked_options.cc api/connectors/connector_changes.cc api/connectors/connector_routes.cc
           api/connectors/letter.cc api/connectors/letter_queue.cc api/connectors/letter_routes.cc
           api/connectors/letter_sweep.cc api/connectors/requeues.cc api/connectors/survey.cc
@@ -14,6 +14,8 @@ add_room(admin
           api/routes/list_routes.cc api/routes/lookup.cc api/routes/message_routes.cc
           api/routes/node_routes.cc api/routes/publishing.cc api/routes/retained_routes.cc
           api/routes/session_change.cc api/routes/trace_routes.cc
+          api/history/delayed_routes.cc api/history/history_read.cc api/history/past_routes.cc
+          api/history/plot.cc api/history/replay.cc
           api/routes/history_routes.cc metrics/history.cc
           metrics/metric_sums.cc metrics/metrics_text.cc metrics/process_metrics.cc
           metrics/sys_topics.cc metrics/thread_times.cc
@@ -21,13 +23,14 @@ add_room(admin
           agent/agent.h agent/host.h agent/json_values.h agent/node_status.h agent/problem.h
           agent/questions/questions.h agent/scans.h agent/stored_access.h agent/trace_logs.h agent/visits.h
           agent/questions/connector_questions.h
-          agent/shard_answers.h agent/questions/shard_questions.h api/cluster/level_rise.h api/shard_reader.h
+          agent/shard_answers.h agent/questions/shard_questions.h api/cluster/level_rise.h api/cluster/shard_reader.h
           api/api.h api/arguments.h api/call.h api/continuation.h api/openapi.h api/route.h
           api/masked_options.h api/connectors/letter_step.h api/connectors/reservation.h api/routes/retained_routes.h
           api/connectors/connector_changes.h api/connectors/letter.h api/connectors/letter_queue.h
           api/connectors/letter_sweep.h api/connectors/requeues.h api/connectors/survey.h
           api/routes/explanation.h api/routes/lookup.h api/routes/publishing.h
           api/routes/session_change.h api/access/records.h api/access/user_end.h
+          api/history/history_read.h api/history/plot.h api/history/replay.h
           metrics/metric_sums.h metrics/metrics_text.h metrics/process_metrics.h
           metrics/history.h metrics/sys_topics.h metrics/thread_times.h
           page/page.h

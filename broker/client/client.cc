@@ -265,7 +265,7 @@ Result<mqtt::PacketId, RequestError> Client::send_request(const Packet& packet, 
 
 Result<mqtt::PacketId, RequestError> Client::subscribe(
     std::span<const mqtt::FilterRequest> requests, std::uint32_t subscription_identifier,
-    Instant now) {
+    Instant now, Bytes properties) {
   CHECK(!requests.empty());
   if (const auto refused = refusal_of(requests, subscription_identifier)) {
     return fail(*refused);
@@ -274,7 +274,6 @@ Result<mqtt::PacketId, RequestError> Client::subscribe(
   for (const mqtt::FilterRequest& request : requests) {
     mqtt::append_filter_request(request.filter.text(), request.options, list);
   }
-  Bytes properties;
   if (subscription_identifier != 0) {
     mqtt::PropertiesWriter(properties)
         .number(mqtt::PropertyId::kSubscriptionIdentifier, subscription_identifier);

@@ -89,7 +89,7 @@ class Client {
   // `requests` must not be empty. A `subscription_identifier` of 0 means none.
   [[nodiscard]] Result<mqtt::PacketId, RequestError> subscribe(
       std::span<const mqtt::FilterRequest> requests, std::uint32_t subscription_identifier,
-      Instant now);
+      Instant now, Bytes properties = {});
   [[nodiscard]] Result<mqtt::PacketId, RequestError> unsubscribe(
       std::span<const mqtt::TopicFilter> filters, Instant now);
   // Acknowledges a QoS 1 message of this connection, if the client acknowledges late. Its PUBACK

@@ -214,6 +214,9 @@ void Client::Incoming::operator()(const mqtt::Suback& packet) const {
   if (packet.reason_codes.size() != request->filters) {  // MQTT-3.8.4-6 for the server.
     return refuse(ReasonCode::kProtocolError, "SUBACK with another number of codes");
   }
+  if (const auto reason = packet.properties.text(mqtt::PropertyId::kReasonString)) {
+    events.explained(*reason);
+  }
   events.subscribed(packet.packet_id, packet.reason_codes);
 }
 

@@ -54,6 +54,8 @@ class ClientEvents {
   // Reports that a QoS 1 or 2 message is dropped without a reply, because the server no longer has
   // its session. The message may have reached the server. The event comes before `connected`.
   virtual void discarded(mqtt::PacketId id) = 0;
+  // Reports the Reason String of a SUBACK, before `subscribed`.
+  virtual void explained(std::string_view /*reason*/) {}
   // Reports a SUBACK with one code per filter, in request order. In 3.1.1 a failure is 0x80.
   virtual void subscribed(mqtt::PacketId id, ByteView reason_codes) = 0;
   // Reports an UNSUBACK. In 3.1.1 it has no codes.

@@ -205,6 +205,7 @@ struct LimitsConfig {
   Duration close_grace = std::chrono::seconds(5);
   Duration handshake_deadline = std::chrono::seconds(5);  // PROXY, TLS and WebSocket together.
   std::uint32_t handshakes_max = 4'096;                   // Unfinished handshakes per process.
+  std::uint32_t history_readers_max = 256;
 };
 
 // Selects how a shared group picks the member for a message (routing::ShareStrategy), or disables
@@ -287,6 +288,7 @@ struct Config {
   std::vector<connector::Definition> connectors = {};
   std::vector<front::StampRule> stamps = {};
   std::vector<front::GroupRule> groups = {};
+  front::DelayedLimits delayed = {};
   ConnectorSettings connector_settings = {};
 
   [[nodiscard]] bool has_disk() const { return storage.enabled && !cluster.is_edge(); }

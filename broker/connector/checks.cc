@@ -26,6 +26,7 @@ constexpr KindFacts kKindFacts[] = {{"mqtt, mqtts, ws, wss", "", true},
                                     {"postgresql", "GODWIT_POSTGRESQL", GODWIT_POSTGRESQL},
                                     {"", "GODWIT_KAFKA", GODWIT_KAFKA},
                                     {"amqp, amqps", "GODWIT_RABBITMQ", GODWIT_RABBITMQ},
+                                    {"", "", true},
                                     {"", "", true}};
 
 const KindFacts& facts_of(Kind kind) { return kKindFacts[static_cast<std::size_t>(kind)]; }
@@ -38,9 +39,10 @@ bool is_set(const Definition& definition) {
 struct OptionOfKinds {
   std::string_view option;
   bool (*is_set)(const Definition&);
-  std::string_view kinds;  // Empty: all.
+  std::string_view kinds;
   bool is_of_level_4 = false;
 };
+constexpr std::string_view kSendingKinds = "mqtt, webhook, postgresql, kafka, rabbitmq, local";
 constexpr OptionOfKinds kOptionsOfKinds[] = {
     {"url", &is_set<&Definition::url>, "mqtt, webhook, postgresql, rabbitmq"},
     {"in", &is_set<&Definition::in>, "mqtt, kafka, rabbitmq"},
@@ -70,10 +72,16 @@ constexpr OptionOfKinds kOptionsOfKinds[] = {
     {"certificate_file", &is_set<&Definition::certificate_file>,
      "mqtt, webhook, postgresql, kafka, rabbitmq"},
     {"key_file", &is_set<&Definition::key_file>, "mqtt, webhook, postgresql, kafka, rabbitmq"},
-    {"select", &is_set<&Definition::select>, "", true},
-    {"select_bytes_max", &is_set<&Definition::select_bytes_max>, "", true},
-    {"queue_qos0", &is_set<&Definition::queue_qos0>, "", true},
-    {"parts", &is_set<&Definition::parts>, "webhook, postgresql, kafka, rabbitmq, local", true},
+    {"local_prefix", &is_set<&Definition::local_prefix>, kSendingKinds},
+    {"remote_prefix", &is_set<&Definition::remote_prefix>, kSendingKinds},
+    {"when_full", &is_set<&Definition::when_full>, kSendingKinds},
+    {"messages_per_second_max", &is_set<&Definition::messages_per_second_max>, kSendingKinds},
+    {"select", &is_set<&Definition::select>, kSendingKinds, true},
+    {"select_bytes_max", &is_set<&Definition::select_bytes_max>, kSendingKinds, true},
+    {"queue_qos0", &is_set<&Definition::queue_qos0>, kSendingKinds, true},
+    {"keep_seconds", &is_set<&Definition::keep_seconds>, "history", true},
+    {"parts", &is_set<&Definition::parts>, "webhook, postgresql, kafka, rabbitmq, local, history",
+     true},
     {"tries_max", &is_set<&Definition::tries_max>, "mqtt, webhook, postgresql, kafka, rabbitmq",
      true},
     {"topics", &is_set<&Definition::topics>, "mqtt", true},
@@ -102,7 +110,7 @@ void check_kind(const Definition& definition, Flaws& flaws) {
                                          kind, facts_of(definition.kind).build_option)});
   }
   for (const OptionOfKinds& row : kOptionsOfKinds) {
-    if (row.is_set(definition) && !row.kinds.empty() && !is_among(kind, row.kinds)) {
+    if (row.is_set(definition) && !is_among(kind, row.kinds)) {
       flaws.push_back(
           {row.option, fmt::format("is not for the kind {}, only for {}", kind, row.kinds)});
     }
@@ -297,6 +305,8 @@ void check_own_options(const Definition& definition, Flaws& flaws) {
         flaws.push_back({"in", "must name queues, with 1 to 255 bytes each"});
       }
       break;
+    case Kind::kHistory:
+      break;
     case Kind::kLocal:
       if (definition.select.empty() && definition.local_prefix == definition.remote_prefix) {
         flaws.push_back({"select", "is missing; it or remote_prefix must give the new topic"});
@@ -423,7 +433,7 @@ std::string_view option_of_level_4(const Definition& definition) {
   if (found != std::end(kOptionsOfKinds)) {
     return found->option;
   }
-  return definition.kind == Kind::kLocal ? "kind" : "";
+  return definition.kind == Kind::kLocal || definition.kind == Kind::kHistory ? "kind" : "";
 }
 
 std::vector<Endpoint> endpoints_of(const Definition& definition) {

@@ -50,6 +50,10 @@ struct Status {
   std::string first_topic = {};
   // The queue has so many parts. A node has a Status for each, under the name of the part.
   std::uint64_t parts = 1;
+  // A history has no backlog. It keeps so many messages, and its oldest has this age.
+  std::uint64_t kept = 0;
+  std::uint64_t kept_bytes = 0;
+  std::uint64_t kept_seconds = 0;
 };
 
 // `godwit ctl connectors try` shows what the target would get of this message.

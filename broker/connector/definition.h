@@ -13,15 +13,23 @@
 
 namespace godwit::connector {
 
-enum class Kind : std::uint8_t { kMqtt, kWebhook, kPostgresql, kKafka, kRabbitmq, kLocal };
+enum class Kind : std::uint8_t {
+  kMqtt,
+  kWebhook,
+  kPostgresql,
+  kKafka,
+  kRabbitmq,
+  kLocal,
+  kHistory
+};
 enum class WhenFull : std::uint8_t { kRefuse, kDropOldest };
 enum class Body : std::uint8_t { kEnvelope, kPayload, kLines };
 enum class Signature : std::uint8_t { kGodwit, kStandard };
 enum class StartAt : std::uint8_t { kAuto, kOldest, kEnd };
 
 [[nodiscard]] constexpr std::string_view name_of(Kind kind) {
-  constexpr std::string_view kNames[] = {"mqtt",  "webhook",  "postgresql",
-                                         "kafka", "rabbitmq", "local"};
+  constexpr std::string_view kNames[] = {"mqtt",     "webhook", "postgresql", "kafka",
+                                         "rabbitmq", "local",   "history"};
   return kNames[static_cast<std::size_t>(kind)];
 }
 
@@ -97,6 +105,9 @@ struct Definition {  // NOLINT(*.performance.Padding): the fields are grouped by
 
   // RabbitMQ
   std::string exchange = "amq.topic";
+
+  // History
+  std::uint32_t keep_seconds = 604'800;
 
   // These two are no options. session/parts.h sets them for the thread of one part.
   mqtt::Part part = {};

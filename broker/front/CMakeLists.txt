@@ -22,8 +22,9 @@ add_room(front
           packets/ack_flow.cc packets/durable_exchange.cc packets/event_publisher.cc
           packets/large_publishes.cc packets/operator_publishes.cc packets/publish_flow.cc
           packets/publish_order.cc shards/ordered_publishes.cc
-          packets/route_wait.cc packets/subscribe_flow.cc packets/subscribe_order.cc
-          packets/subscribe_replies.cc
+          packets/route_wait.cc packets/subscribe/subscribe_flow.cc packets/subscribe/subscribe_order.cc
+          packets/subscribe/subscribe_replies.cc packets/delays.cc packets/history/cursor.cc
+          packets/history/cursors.cc packets/history/operator_reads.cc packets/history/readers.cc
           retained/retained.cc retained/retained_home.cc retained/retained_quota.cc
           retained/retained_reads.cc retained/retained_to_shard.cc retained/stub_reads.cc retained/way_waits.cc
           retained/owed_reads.cc
@@ -58,8 +59,10 @@ add_room(front
           packets/ack_flow.h packets/durable_exchange.h packets/event_publisher.h
           packets/large_publishes.h packets/operator_publishes.h packets/publish_flow.h
           packets/publish_order.h shards/ordered_publishes.h
-          packets/route_wait.h packets/subscribe_flow.h packets/subscribe_order.h
-          packets/subscribe_replies.h packets/group_leaves.h
+          packets/route_wait.h packets/subscribe/subscribe_flow.h packets/subscribe/subscribe_order.h
+          packets/subscribe/subscribe_replies.h packets/group_leaves.h packets/delays.h
+          packets/history/cursor.h packets/history/cursors.h packets/history/operator_reads.h
+          packets/history/readers.h
           retained/retained.h retained/retained_home.h retained/retained_quota.h
           retained/stub_reads.h retained/way_waits.h
           shards/held_leases.h shards/message_bytes.h shards/pending_acks.h

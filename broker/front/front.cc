@@ -152,6 +152,7 @@ void Front::written(ConnectionIndex index, std::size_t count, Turn& turn) {
     parts_->shared.written(*slot);
     parts_->take_own_mail(turn.now);
   }
+  parts_->history_readers.room_has_grown(connection);
 }
 
 void Front::lost(ConnectionIndex index, Turn& turn) {
@@ -275,6 +276,7 @@ void Front::tick(Turn& turn) {
   parts_->advance_fanouts(turn.now);
   parts_->retained_home.tick(turn.now);
   parts_->retained.advance(turn.now);
+  parts_->history_cursors.advance(turn.now);
   parts_->event_publisher.advance(turn.now);
   parts_->take_own_mail(turn.now);
 }
@@ -306,7 +308,7 @@ Instant Front::next_deadline() const {
                   parts_->event_publisher.next_deadline(), parts_->lease_guard.next_deadline(),
                   parts_->throttle.next_deadline(), parts_->way_waits.next_deadline(),
                   parts_->stop_rounds.next_deadline(), parts_->beat.next_deadline(),
-                  parts_->retained_home.next_deadline());
+                  parts_->retained_home.next_deadline(), parts_->history_cursors.next_deadline());
 }
 
 void Front::set_policy(const access::Policy& policy, Turn& turn) {
@@ -315,6 +317,7 @@ void Front::set_policy(const access::Policy& policy, Turn& turn) {
   parts_->gateway_port.rules_changed();
   parts_->long_fanouts.authorize_again();
   parts_->retained.authorize_again();
+  parts_->history_readers.authorize_again();
   parts_->sessions.for_each(
       [this](SessionSlot& slot) { parts_->subscriptions.authorize_again(slot); });
   parts_->take_own_mail(turn.now);
@@ -359,9 +362,9 @@ Steering& Front::steering(Turn& turn) {
   return parts_->steering;
 }
 
-OperatorPublishes& Front::operator_publishes(Turn& turn) {
+Front::Messages Front::operator_messages(Turn& turn) {
   check_leases(turn);
-  return parts_->operator_publishes;
+  return {parts_->operator_publishes, parts_->operator_reads};
 }
 
 GatewayPort& Front::gateway_port() { return parts_->gateway_port; }

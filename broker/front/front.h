@@ -46,6 +46,7 @@ namespace godwit::front {
 class Directory;
 class GatewayPort;
 class OperatorPublishes;
+class OperatorReads;
 class Steering;
 
 // The caller makes one Turn per pass of its loop.
@@ -142,7 +143,11 @@ class Front {
   // These give an operator's requests access to the front, for one call before `tick`.
   [[nodiscard]] Directory& directory(Turn& turn);
   [[nodiscard]] Steering& steering(Turn& turn);
-  [[nodiscard]] OperatorPublishes& operator_publishes(Turn& turn);
+  struct Messages {
+    OperatorPublishes& publishes;
+    OperatorReads& reads;
+  };
+  [[nodiscard]] Messages operator_messages(Turn& turn);
 
   [[nodiscard]] GatewayPort& gateway_port();
 

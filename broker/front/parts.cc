@@ -47,7 +47,8 @@ Front::Parts::Parts(const FrontSettings& its_settings,
       fanout({settings, sessions, retained_home, groups, shared, long_fanouts, mailroom, index,
               forwarding, shards}),
       wills({settings, policy, sessions, acceptance, fanout, shards, link, probe, way_waits,
-             turn_time}),
+             turn_time},
+            metrics),
       subscriptions(settings, policy, index, shared, mailroom, link, probe),
       on_demand(settings, subscriptions, link, wire, probe),
       subscribe_order(connections, pending_acks, wire),
@@ -66,21 +67,23 @@ Front::Parts::Parts(const FrontSettings& its_settings,
       auth_flow({settings, lifecycle, wire, log, subscriptions, retained, long_fanouts, link,
                  timers, turn_time},
                 metrics),
+      history_cursors(settings, link, metrics),
       subscribe_replies({settings, connections, retained, long_fanouts, pending_retained, mailroom,
                          lifecycle, link, subscribe_order, wire, events, subscriptions}),
       subscribe_flow({settings, policy, subscriptions, retained, subscribe_replies, lifecycle, link,
-                      probe, log, throttle, routes}),
+                      probe, log, throttle, routes, history_readers}),
       durable({settings, connections, delivery, ledger, fanout, lifecycle, link, shards, leases,
                subscribe_order, admission, wire}),
       publish_flow({settings, policy, acceptance, fanout, retained, retained_quota, durable, shards,
-                    pending_acks, lifecycle, probe, stages}),
+                    pending_acks, lifecycle, probe, stages},
+                   log, metrics),
       large_publishes({settings, connections, pending_acks, publish_flow, link, wire}, metrics),
       ack_flow({settings, delivery, ledger, retained, durable, lifecycle, wire, probe}),
       directory({settings, sessions, index, groups, retained_home, lifecycle, turn_time}),
       steering({settings, connections, sessions, subscriptions, retained, delivery, lifecycle, link,
                 probe, stages, turn_time, events}),
       operator_publishes({settings, policy, acceptance, fanout, retained_home, pending_acks, probe,
-                          turn_time, way_waits}) {
+                          turn_time, way_waits, publish_flow.delays()}) {
   if (settings.retained_writes == nullptr) {
     settings.retained_writes = std::make_shared<RetainedWrites>();
   }
@@ -196,6 +199,7 @@ void Front::Parts::take_mail(Instant now) {
 void Front::Parts::let_go(Connection& connection) {
   wire.drop_output(connection);
   retained_quota.forget(connection);
+  history_readers.forget(connection);
   throttle.forget(connection);
   admission.forget(connection.id);
   if (connection.aliases != nullptr) {

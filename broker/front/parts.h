@@ -22,13 +22,14 @@
 #include "broker/front/packets/ack_flow.h"
 #include "broker/front/packets/event_publisher.h"
 #include "broker/front/packets/group_leaves.h"
+#include "broker/front/packets/history/operator_reads.h"
 #include "broker/front/packets/large_publishes.h"
 #include "broker/front/packets/operator_publishes.h"
 #include "broker/front/packets/publish_flow.h"
 #include "broker/front/packets/publish_order.h"
 #include "broker/front/packets/route_wait.h"
-#include "broker/front/packets/subscribe_flow.h"
-#include "broker/front/packets/subscribe_order.h"
+#include "broker/front/packets/subscribe/subscribe_flow.h"
+#include "broker/front/packets/subscribe/subscribe_order.h"
 #include "broker/front/shards/drain_calls.h"
 
 namespace godwit::front {
@@ -165,6 +166,10 @@ struct Front::Parts {
   Takeovers takeovers;
   LeaseGuard lease_guard{{settings, leases, connections, sessions, lifecycle, link, wire, probe}};
   AuthFlow auth_flow;
+  HistoryCursors history_cursors;
+  HistoryReaders history_readers{{settings, policy, connections, history_cursors, delivery,
+                                  lifecycle, wire, probe, log, turn_time}};
+  OperatorReads operator_reads{history_cursors, turn_time};
   SubscribeReplies subscribe_replies;
   SubscribeFlow subscribe_flow;
   DurableExchange durable;

@@ -371,6 +371,10 @@ struct TakeAnswer {
   void operator()(const records::RetainedFound& found) const {
     parts.retained_home.take(found, now);
   }
+  void operator()(const records::HistorySlice& slice) const {
+    parts.history_cursors.take(slice, now);
+  }
+  void operator()(const records::DelayedUse& use) const { parts.publish_flow.delays().hear(use); }
   // Confirms the routes only after all retained messages routed without them are committed.
   void operator()(const records::RoutesTold& told) const {
     parts.pending_retained.then([&parts = parts, told] {

@@ -30,12 +30,15 @@ constexpr std::uint64_t kHasStamp = 0x02;
 constexpr std::uint64_t kSupersedes = 0x04;
 constexpr std::uint64_t kWasQos0 = 0x08;
 constexpr std::uint64_t kIsStub = 0x10;
-constexpr std::uint64_t kKnownFlags = 0x1F;
+constexpr std::uint64_t kHasDelay = 0x20;
+constexpr std::uint64_t kHasFirstTime = 0x40;
+constexpr std::uint64_t kKnownFlags = 0x7F;
 
 std::uint64_t third_flags_of(const MessageRecord& message) {
   return (message.version != 0 ? kHasVersion : 0) | (message.stamp.number != 0 ? kHasStamp : 0) |
          (message.supersedes.empty() ? 0 : kSupersedes) | (message.was_qos0 ? kWasQos0 : 0) |
-         (message.is_stub ? kIsStub : 0);
+         (message.is_stub ? kIsStub : 0) | (message.delay.empty() ? 0 : kHasDelay) |
+         (message.first_time ? kHasFirstTime : 0);
 }
 
 std::uint64_t more_flags_of(const MessageRecord& message) {
@@ -81,7 +84,7 @@ void put_target(auto& to, const Target& target) {
   to.run(as_bytes(target.filter));
 }
 
-void put_order(auto& to, const MessageRecord& message) {
+void put_third(auto& to, const MessageRecord& message) {
   if (message.version != 0) {
     to.number(message.version, 8);
   }
@@ -93,9 +96,16 @@ void put_order(auto& to, const MessageRecord& message) {
     to.number(message.supersedes.size() / Stamp::kBytes, 1);
     to.run(message.supersedes);
   }
+  if (!message.delay.empty()) {
+    to.number(message.delay.size(), 4);
+    to.run(message.delay);
+  }
+  if (message.first_time) {
+    to.number(to_milliseconds(*message.first_time), 8);
+  }
 }
 
-void take_order(BigEndianReader& from, std::uint64_t flags, MessageRecord& message) {
+void take_third(BigEndianReader& from, std::uint64_t flags, MessageRecord& message) {
   message.was_qos0 = (flags & kWasQos0) != 0;
   message.is_stub = (flags & kIsStub) != 0;
   if ((flags & kHasVersion) != 0) {
@@ -106,6 +116,12 @@ void take_order(BigEndianReader& from, std::uint64_t flags, MessageRecord& messa
   }
   if ((flags & kSupersedes) != 0) {
     message.supersedes = from.run(from.number(1) * Stamp::kBytes);
+  }
+  if ((flags & kHasDelay) != 0) {
+    message.delay = from.run(from.number(4));
+  }
+  if ((flags & kHasFirstTime) != 0) {
+    message.first_time = from_milliseconds(from.number(8));
   }
 }
 
@@ -149,7 +165,7 @@ void put_record(auto& to, const MessageRecord& message) {
     to.run(message.itinerary);
   }
   if ((more & kHasThird) != 0) {
-    put_order(to, message);
+    put_third(to, message);
   }
   to.run(as_bytes(topic));
   to.run(properties);
@@ -398,7 +414,7 @@ Result<MessageRecord, RecordError> take_record(BigEndianReader& from) {
   if ((more & kHasItinerary) != 0) {
     message.itinerary = from.run(from.number(4));
   }
-  take_order(from, third, message);
+  take_third(from, third, message);
   message.is_for_groups_only = (more & kGroupsOnly) != 0;
   message.is_news = (more & kIsNews) != 0;
   if (message.is_news && !message.target) {

@@ -9,12 +9,13 @@
 //                  5: the payload is a reference (payload_ref.h); 6: has an itinerary;
 //                  7: a third byte of flags follows]
 //   [third flags u8  from feature level 4 on; bit 0: has a version; 1: has a stamp; 2: supersedes;
-//                  3: was published at QoS 0; 4: is a stub]
+//                  3: was published at QoS 0; 4: is a stub; 5: has a delay; 6: is replayed]
 //   [tenant u32] [publisher u64] [lifetime u64, milliseconds] [epoch u64]
 //   [target          group u64, its shard u16; sizes of client id and filter, u32 each; both texts]
 //   [groups          count u16, ids u64]
 //   [itinerary       size u32, bytes (commands/itinerary.h)]
 //   [version u64] [stamp: writer u64, number u64] [supersedes: count u8, stamps]
+//   [delay           size u32, bytes (commands/delay.h)] [first time u64, milliseconds]
 //   topic, properties, payload
 //
 // Numbers are big-endian. Records can be concatenated, because each record encodes its own size.
@@ -98,10 +99,15 @@ struct MessageRecord {
   bool was_qos0 = false;
   // `payload` holds only the size and the CRC-32C of a retained payload, u32 each. No log has it.
   bool is_stub = false;
+  // The shard keeps such a message, and publishes it later. Only a record in a lane has one.
+  ByteView delay = {};
+  // A history has got the message at this time, and gives it to a connector again.
+  std::optional<ShardTime> first_time = {};
 
   // Returns whether a shard matches the message against the subscriptions of its sessions.
   [[nodiscard]] bool is_for_subscribers() const {
-    return qos != mqtt::Qos::kAtMostOnce && !to_retain && !target && !is_for_groups_only;
+    return qos != mqtt::Qos::kAtMostOnce && !to_retain && !target && !is_for_groups_only &&
+           delay.empty();
   }
 };
 

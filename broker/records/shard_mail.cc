@@ -17,6 +17,7 @@ void ShardMail::clear() {
   given_up.clear();
   payloads.clear();
   retained_asks.clear();
+  history_asks.clear();
 }
 
 Answer& Answers::add(ThreadIndex to, NodeId node) {

@@ -13,6 +13,8 @@
 #include "base/containers/shared_text.h"
 #include "base/ids.h"
 #include "base/time.h"
+#include "broker/records/commands/delay.h"
+#include "broker/records/commands/history_read.h"
 #include "broker/records/session_event.h"
 
 namespace godwit::records {
@@ -175,13 +177,14 @@ struct ShardMail {
   std::vector<GivenUp> given_up;
   std::vector<PayloadAhead> payloads;
   std::vector<RetainedAsk> retained_asks;
+  std::vector<HistoryAsk> history_asks;
 
   [[nodiscard]] bool empty() const {
     return publishes.empty() && node_publishes.empty() && clients_left.empty() &&
            requests.empty() && routes_heard.empty() && node_routes.empty() &&
            full_members.empty() && members_here.empty() && node_barriers.empty() &&
            retained_barriers.empty() && given_up.empty() && payloads.empty() &&
-           retained_asks.empty();
+           retained_asks.empty() && history_asks.empty();
   }
   // Keeps the memory.
   void clear();
@@ -347,12 +350,13 @@ struct WillToMatch {
   bool by_password = false;  // No certificate has proven the user name.
   access::Grant grant = {};
   bool is_dropped = false;  // This dead letter must reach nobody.
+  Delayed delayed = Delayed::kNo;
 };
 
-using Answer =
-    std::variant<Done, Refused, Told, Delivered, RouteTold, RetainedTold, NodeRouteTold, RoutesTold,
-                 LeaseState, NodeNamed, MoveClients, ForNode, WillToMatch, ConnectionLost,
-                 FeaturesTold, ReadBegins, RoutesSwept, CutOff, RetainedFound>;
+using Answer = std::variant<Done, Refused, Told, Delivered, RouteTold, RetainedTold, NodeRouteTold,
+                            RoutesTold, LeaseState, NodeNamed, MoveClients, ForNode, WillToMatch,
+                            ConnectionLost, FeaturesTold, ReadBegins, RoutesSwept, CutOff,
+                            RetainedFound, HistorySlice, DelayedUse>;
 
 // Returns the thread that holds the retained messages of a shard's topics in memory.
 [[nodiscard]] constexpr ThreadIndex home_of(ShardId shard, std::uint16_t thread_count) {

@@ -104,6 +104,11 @@ inline constexpr unsigned kPartShift = 16;
   return TenantId(0xEU << 28U | parts);
 }
 
+// Each history has kHistoryRoute as a route of this tenant. So every node knows whether there is
+// one.
+inline constexpr TenantId kHistories = connectors_with(0);
+inline constexpr std::string_view kHistoryRoute = "$history";
+
 class RouteTable {
   class State;
   struct Scratch;

@@ -4,6 +4,7 @@ add_room(shard
           delivery/dead_letters.cc delivery/full_queue.cc delivery/groups.cc delivery/group_members.cc
           delivery/bare_parts.cc delivery/group_delivery.cc delivery/session_delivery.cc delivery/copies.cc delivery/straight_messages.cc
           delivery/itineraries.cc
+          history/histories.cc history/history_scan.cc history/topic_terms.cc
           maintenance/change_mode.cc maintenance/directory.cc maintenance/split.cc
           state/bodies.cc state/lanes.cc state/members.cc state/outboxes.cc state/queue.cc
           state/retained/retained_reads.cc state/retained/retained_sweep.cc state/session_rows.cc state/sessions.cc
@@ -13,7 +14,7 @@ add_room(shard
           delivery/dead_letters.h delivery/full_queue.h
           delivery/straight_messages.h delivery/session_delivery.h maintenance/change_mode.h maintenance/directory.h
           delivery/current_entry.h delivery/copies.h delivery/itineraries.h delivery/groups.h
-          maintenance/split.h
+          history/histories.h history/history_scan.h history/topic_terms.h maintenance/split.h
           state/bodies.h state/durable_session.h state/lanes.h state/members.h state/outboxes.h
           state/queue.h state/retained/retained_reads.h state/retained/retained_sweep.h state/sessions.h state/wills.h
           store/payload_rows.h store/payload_uses.h store/state_reader.h store/state_writer.h

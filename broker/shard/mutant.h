@@ -72,6 +72,7 @@ enum class Mutant : std::uint32_t {
   kJoinsFirstPartOnly = 747,     // The other parts of a group never hear of a member.
   kEveryPartTakes = 748,         // The part of a connector takes all topics that reach its shard.
   kBarePartEnds = 752,           // A part drops its backlog with its last member, whoever stays.
+  kDelayedComesEarly = 754,      // A replica that has restarted takes each delayed message for due.
 };
 
 }  // namespace godwit::shard

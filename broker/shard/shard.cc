@@ -46,10 +46,11 @@ Shard::Shard(const ShardSetup& setup, const storage::Reader& reader)
       lanes_(keys_, reader_, writer_),
       outboxes_(keys_, reader_, writer_, payloads_),
       wills_(keys_, reader_, writer_, payloads_),
+      histories_({keys_, counters_, sessions_, bodies_, writer_}),
       letters_(counters_, sessions_, bodies_, wills_, outboxes_),
       delivery_(keys_, sessions_, bodies_, writer_, letters_),
       retained_sweep_(keys_, reader_, writer_, payloads_),
-      copies_({entry_, sessions_, bodies_, delivery_}),
+      copies_({entry_, sessions_, bodies_, delivery_, histories_}),
       itineraries_(
           {setup_, keys_, writer_, counters_, entry_, sessions_, lanes_, outboxes_,
            [this](ByteView record, const auto& message) { apply_publish(record, message); },
@@ -149,12 +150,18 @@ void Shard::drop_slice() {
   }
   const Sessions::LetGo drop = [this](DurableSession& session,
                                       const records::QueuedMessage& message, bool in_flight) {
+    if (session.is_history()) {
+      bodies_.release(message.body);
+      histories_.drop_index(session);
+      return;
+    }
     if (!message.of_group) {
       delivery_.trace_drop(session, message, "session_ended");
       letters_.note_drop(session, message, "session_ended", *entry_.effects);
     }
     entry_.effects->dropped.session_ended += groups_.let_go(message, in_flight) ? 0 : 1;
   };
+  histories_.trim(setup_.take_back_max);
   sessions_.take_back(false, setup_.take_back_max, drop);
   std::size_t left = setup_.take_back_max;
   while (left > 0 && !letters_.is_busy() && sessions_.take_back(true, 1, drop)) {
@@ -198,8 +205,10 @@ std::optional<ShardTime> Shard::next_deadline() const {
   if (!expiries_.empty()) {
     next = std::min(next.value_or(ShardTime::max()), expiries_.first().first);
   }
-  if (const auto due = delivery_.straight().next_deadline()) {
-    next = std::min(next.value_or(ShardTime::max()), *due);
+  for (const auto due : {delivery_.straight().next_deadline(), histories_.next_deadline()}) {
+    if (due) {
+      next = std::min(next.value_or(ShardTime::max()), *due);
+    }
   }
   return next;
 }
@@ -211,6 +220,7 @@ storage::Batch Shard::flush() {
   counters_.last_block =
       planted(Mutant::kBlockNumbersReused) ? records::BlockNumber() : bodies_.last();
   counters_.last_session = sessions_.last();
+  histories_.flush();
   bodies_.flush(batch);
   sessions_.flush(batch);
   lanes_.flush();

@@ -165,6 +165,7 @@ class Shard {
   Lanes lanes_;
   Outboxes outboxes_;
   Wills wills_;
+  Histories histories_;
   DeadLetters letters_;
   SessionDelivery delivery_;
   RetainedSweep retained_sweep_;

@@ -25,6 +25,7 @@ add_room(shard_server
           server/membership_driver.cc server/leading/performer.cc server/leading/proposer.cc
           server/routes/outline_exchange.cc server/routes/retained_barriers.cc
           server/routes/witness_exchange.cc server/shard_server.cc server/routes/stored_values.cc server/routes/topic_reads.cc
+          server/routes/history_reads.cc
           server/storage/route_sources.cc server/storage/shard_storage.cc
           server/apply/applier.cc server/apply/raft_events.cc server/apply/workers.cc
           server/leases/lane_guard.cc
@@ -58,6 +59,7 @@ add_room(shard_server
           server/routes/outline_exchange.h server/routes/retained_barriers.h
           server/routes/witness_exchange.h server/storage/route_sources.h
           server/routes/stored_values.h server/routes/topic_reads.h
+          server/leases/delayed_count.h server/routes/history_reads.h
           server/shard_server.h server/storage/shard_storage.h
           common/handover.h server/apply/applier.h server/apply/raft_events.h server/apply/workers.h
           server/routes/cutoff_exchange.h server/leases/lane_guard.h

@@ -58,6 +58,7 @@ enum class Feature : std::uint8_t {
   kConnectorOptions,
   kParts,
   kRetainedOnDisk,
+  kHistories,
 };
 
 struct FeatureRow {
@@ -94,6 +95,7 @@ inline constexpr auto kFeatures = std::to_array<FeatureRow>({
      "Stored connectors with the options of 0.4.0, and counts of filtered messages"},
     {Feature::kParts, 4, "Queues in parts, and shared groups that refuse when they are full"},
     {Feature::kRetainedOnDisk, 4, "Retained payloads that are read from the disk of a replica"},
+    {Feature::kHistories, 4, "Histories and delayed messages"},
 });
 
 [[nodiscard]] constexpr const FeatureRow& row_of(Feature feature) {

@@ -63,7 +63,8 @@ FrontWorld::FrontWorld(const WorldOptions& options)
                                         .rate_ledger = rate_ledger,
                                         .retained_writes = retained_writes,
                                         .beat = options.beat,
-                                        .group_rules = options.group_rules};
+                                        .group_rules = options.group_rules,
+                                        .delayed = options.delayed};
     Thread& thread = threads_[i];
     thread.front = std::make_unique<front::Front>(settings, policy, random_, *thread.metrics,
                                                   Log(log_sink), now_);

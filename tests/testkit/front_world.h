@@ -72,6 +72,7 @@ struct WorldOptions {
   std::shared_ptr<const front::RatePlan> rates = nullptr;
   HashKey placement_key{3, 4};
   front::BeatSettings beat = {};
+  front::DelayedLimits delayed = {};
   std::vector<front::GroupRule> group_rules = {};
 };
 

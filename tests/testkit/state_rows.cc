@@ -20,11 +20,26 @@ replica::StateRow state_of(const Disk& disk, ShardId shard) {
   return replica::read_state(key, row.value()).value();
 }
 
+// A page may still have messages that a history has trimmed, if the replica has saved before.
+std::uint64_t first_of_history(const Disk& disk, const Bytes& key) {
+  const auto row = disk.store.get(storage::Table::kSession, key).value();
+  const auto session = row ? records::decode_session(storage::unseal(key, *row).value()).value()
+                           : records::SessionRow();
+  return session.history.keep_seconds == 0
+             ? 0
+             : session.next_sequence.value() - session.queued_messages;
+}
+
 // Adds a queue page as one row per message.
-void add_page(const records::Keys& keys, ByteView key, ByteView value, StateRows& rows) {
+void add_page(const Disk& disk, const records::Keys& keys, storage::Row row, StateRows& rows) {
+  const auto [key, value] = row;
   const records::SessionNumber session = records::session_of(key);
   const auto page = records::decode_page(value, records::sequence_of(key)).value();
+  const std::uint64_t first = first_of_history(disk, keys.session(session));
   for (const records::QueueRow& one : page) {
+    if (one.sequence.value() < first) {
+      continue;
+    }
     const Bytes at = keys.page(session, one.sequence);
     rows["queue " + to_hex(ByteView(at).subspan(keys.prefix().size()))] =
         to_hex(records::encode(records::QueuePage{one}, one.sequence));
@@ -43,7 +58,7 @@ StateRows state_rows(const Disk& disk, ShardId shard) {
       const ByteView value = storage::unseal(row->key, row->value).value();
       const ByteView key = row->key.subspan(prefix_bytes);
       if (table == storage::Table::kQueue && as_text(key).front() == 'q') {
-        add_page(keys, row->key, value, rows);
+        add_page(disk, keys, {row->key, value}, rows);
       } else if (table == storage::Table::kSession && as_text(key).front() == 's') {
         // Where the first page begins depends on when the replica has saved.
         records::SessionRow session = records::decode_session(value).value();

@@ -138,7 +138,7 @@ class Layers(PlantedTree):
         self.write("broker/admin/json.h", "#include <nlohmann/json_fwd.hpp>\n")
         self.write("broker/admin/handlers.h", '#include "broker/admin/json.h"\n')
         self.write("broker/cli/run.cc", '#include "broker/admin/handlers.h"\n')
-        self.write("broker/client/message_json.cc", "#include <nlohmann/json.hpp>\n")
+        self.write("broker/client/messages/message_json.cc", "#include <nlohmann/json.hpp>\n")
         self.assertEqual(self.problems(), [])
         self.write("broker/admin/json.h", "#include <nlohmann/json.hpp>\n")
         self.assert_found(self.problems(), "run.cc:1:", "handlers.h -> broker/admin/json.h -> <nlo")

@@ -140,6 +140,8 @@ verb_run() {
         set -- "$@" --set "listener.$kind.bind=localhost:$port"
       fi
     done
+    set -- "$@" --set connector.name=demo --set connector.kind=history --set 'connector.out=demo/#' \
+      --set connector.queue_messages_max=100000 --set connector.queue_bytes_max=16MiB
   fi
   say "starting: build/release/bin/godwit serve --development $*"
   say "Ctrl-C stops it. Its two \`hint\` lines are commands to try in other terminals."

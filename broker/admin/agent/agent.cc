@@ -72,7 +72,8 @@ std::string Agent::answer(std::string_view question) {
                OfShard<SessionsQuestion>, OfShard<SubscribersQuestion>, OfShard<GroupsQuestion>,
                OfShard<WaitingQuestion>, OfShard<QueuesQuestion>, OfShard<UserQuestion>,
                OfShard<PrefixQuestion>, OfShard<TableQuestion>, OfShard<BlockersQuestion>,
-               ExcludeQuestion>(parse_as<Envelope>(question).value_or(Envelope()));
+               OfShard<DelayedQuestion>, OfShard<DueQuestion>, ExcludeQuestion>(
+          parse_as<Envelope>(question).value_or(Envelope()));
   return text_of(json_of(body ? Envelope{.body = *std::move(body)}
                               : Envelope{std::string(body.error().kind.name), body.error().detail,
                                          body.error().kind.status}));
@@ -106,7 +107,7 @@ Outcome<LookReply> Agent::reply_to(const LookQuestion& question) {
     if (const session::SessionView* view = directory.find(question.client_id)) {
       reply.connection = view->connection();
       reply.in_front = look_at(*view, question, *access->policy);
-      reply.is_over_budget = front.operator_publishes(turn).is_over_budget();
+      reply.is_over_budget = front.operator_messages(turn).publishes.is_over_budget();
     }
   });
   return after(visited, reply);

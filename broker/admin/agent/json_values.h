@@ -96,6 +96,8 @@ template <class T>
     return typed_schema("array", schema_of<typename T::value_type>(components));
   } else if constexpr (std::is_same_v<T, bool>) {
     return typed_schema("boolean");
+  } else if constexpr (std::is_floating_point_v<T>) {
+    return typed_schema("number");
   } else if constexpr (std::is_same_v<T, ObjectText>) {
     return typed_schema("object");
   } else {

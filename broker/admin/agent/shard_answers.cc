@@ -144,13 +144,65 @@ Outcome<Addressee> ShardAnswers::to(const AddresseeQuestion& question) {
       addressee = {session->number.value(),
                    row.user_name,
                    row.requeued,
-                   rest(row.queue_messages_max, session->queue.size()),
+                   session->is_history() ? 0 : rest(row.queue_messages_max, session->queue.size()),
                    rest(row.queue_bytes_max, row.queued_bytes),
                    grant_to_text(row.login.grant),
                    !session->is_connector()};
     }
   });
   return after(visited, addressee);
+}
+
+// --- delayed messages ----------------------------------------------------------------------------
+
+Outcome<DueFacts> ShardAnswers::to(const DueQuestion& question) {
+  DueFacts facts;
+  const auto visited = visits_.shard(shard_, [&](const ReplicaView& view) {
+    const records::DueWillRow* will =
+        view.shard->wills().find(records::WillNumber(question.number));
+    if (will != nullptr && will->delayed != records::Delayed::kNo && will->places == 0) {
+      facts.due_milliseconds = records::to_milliseconds(will->due);
+    }
+    facts.time_milliseconds = records::to_milliseconds(view.shard->time());
+  });
+  return after(visited, facts);
+}
+
+Outcome<DelayedPart> ShardAnswers::to(const DelayedQuestion& question) {
+  constexpr std::size_t kLookedAtMax = 4'096;
+  if (!question.filter.empty() &&
+      mqtt::TopicFilter::check(question.filter, {.topic_levels_max = UINT16_MAX})) {
+    return problem(kInvalid, "The filter is not valid.");
+  }
+  DelayedPart part;
+  const auto visited = visits_.shard(shard_, [&](const ReplicaView& view) {
+    const shard::Wills& wills = view.shard->wills();
+    PageRoom room(question.limit);
+    auto next = wills.delayed().lower_bound({records::from_milliseconds(question.due_milliseconds),
+                                             records::WillNumber(question.number)});
+    for (std::size_t count = 0;
+         next != wills.delayed().end() && !room.is_full() && count < kLookedAtMax;
+         ++next, ++count) {
+      const records::DueWillRow& will = *wills.find(next->second);
+      BigEndianReader reader(as_bytes(will.message));
+      const mqtt::TopicName topic = records::take_record(reader).value().topic;
+      if (question.filter.empty() ||
+          mqtt::matches(mqtt::TopicFilter::from_checked(question.filter), topic)) {
+        const auto message = shard::Directory(*view.shard, view.now)
+                                 .describe(will.message, question.payload_bytes_max)
+                                 .value_or(session::MessageFacts());
+        room.take(will.client_id.size() + will.user_name.size() + message.topic.size() +
+                  message.payload.size());
+        part.items.push_back({next->second.value(), records::to_milliseconds(will.due),
+                              will.client_id, will.user_name, message});
+      }
+    }
+    if (next != wills.delayed().end()) {
+      part.next_due_milliseconds = records::to_milliseconds(next->first);
+      part.next_number = next->second.value();
+    }
+  });
+  return after(visited, part);
 }
 
 // --- lists in pages ------------------------------------------------------------------------------

@@ -42,6 +42,8 @@ class ShardAnswers {
   [[nodiscard]] Outcome<std::optional<std::string>> to(const PrefixQuestion& question);
   [[nodiscard]] Outcome<std::vector<ShardFacts>> to(const TableQuestion& question);
   [[nodiscard]] Outcome<Blockers> to(const BlockersQuestion& question);
+  [[nodiscard]] Outcome<DelayedPart> to(const DelayedQuestion& question);
+  [[nodiscard]] Outcome<DueFacts> to(const DueQuestion& question);
 
  private:
   // Calls `step` with each slice of the slots, and begins anew if the replica is replaced.

@@ -69,7 +69,7 @@ struct Route {
 
 [[nodiscard]] std::span<const Route> routes();
 
-// Each of these is in the file of its name in routes/, access/, cluster/ or connectors/.
+// Each of these is in the file of its name in routes/, access/, cluster/, connectors/ or history/.
 [[nodiscard]] std::vector<Route> client_routes();
 [[nodiscard]] std::vector<Route> list_routes();
 [[nodiscard]] std::vector<Route> listener_routes();
@@ -84,6 +84,8 @@ struct Route {
 [[nodiscard]] std::vector<Route> outage_routes();
 [[nodiscard]] std::vector<Route> connector_routes();
 [[nodiscard]] std::vector<Route> letter_routes();
+[[nodiscard]] std::vector<Route> past_routes();
+[[nodiscard]] std::vector<Route> delayed_routes();
 [[nodiscard]] std::vector<Route> flapping_routes();
 
 [[nodiscard]] std::vector<Route> joined(std::initializer_list<std::vector<Route>> lists);

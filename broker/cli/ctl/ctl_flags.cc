@@ -35,6 +35,8 @@ constexpr std::array kNouns{
     Noun{"flapping", "See who is banned for connecting too often, or lift such a ban"},
     Noun{"connectors", "Look at connectors, or define, pause, test, unblock or remove one"},
     Noun{"dead", "List dead letters, give them back to their sessions, or discard them"},
+    Noun{"histories", "List the histories, or read the past messages of one"},
+    Noun{"delayed", "List the delayed messages, or cancel one"},
     Noun{"config", "Show or reload the configuration of running nodes"},
     Noun{"log", "Show or set log levels"},
 };

@@ -10,6 +10,7 @@
 #include "broker/cli/pub_sub/connection_flags.h"
 #include "broker/cli/pub_sub/properties.h"
 #include "broker/cli/pub_sub/pub_sub.h"
+#include "broker/mqtt/text/history.h"
 
 namespace godwit::cli {
 namespace {
@@ -182,6 +183,7 @@ class Sub final : public Subcommand {
         ->allow_extra_args(false);
     add_output_flags();
     add_selection_flags();
+    add_history_flags();
   }
 
   [[nodiscard]] std::optional<Command> chosen() const override {
@@ -223,6 +225,37 @@ class Sub final : public Subcommand {
                                           "Print retained messages, and end when only others come");
     app_.add_flag("-R,--no-retained", no_retained_, "Leave out retained messages")
         ->excludes(retained);
+  }
+
+  void add_history_flags() {
+    CLI::Option* history =
+        app_.add_option("--history", history_,
+                        "Print the past messages of this history, and then the new ones")
+            ->type_name("NAME");
+    app_.add_option("--start", start_,
+                    "Where the history begins: first, now, last-100, -2h, 2027-01-31T22:00:00Z or "
+                    "a position")
+        ->type_name("START")
+        ->needs(history)
+        ->capture_default_str();
+  }
+
+  [[nodiscard]] Result<void> read_history(SubCommand& command) const {
+    const auto start = mqtt::parse_history_start(start_);
+    if (!start) {
+      return fail(Error{"--start: " + start.error().text});
+    }
+    if (history_->empty() || history_->find_first_of("/+#") != std::string::npos) {
+      return fail(Error{"--history: must be the name of a history"});
+    }
+    command.reads_history = true;
+    if (command.topics.empty()) {
+      command.topics.emplace_back("#");
+    }
+    for (std::string& filter : command.topics) {
+      filter = mqtt::history_subscription(*history_, *start, filter);
+    }
+    return {};
   }
 
   [[nodiscard]] Result<MessageFormat> message_format() const {
@@ -287,6 +320,9 @@ class Sub final : public Subcommand {
     command.retained = retained_only_ ? RetainedChoice::kOnlyRetained
                        : no_retained_ ? RetainedChoice::kNoRetained
                                       : RetainedChoice::kAll;
+    if (auto read = history_ ? read_history(command) : Result<void>(); !read) {
+      return fail(std::move(read.error()));
+    }
     if (command.topics.empty() && command.unsubscribe.empty()) {
       return fail(Error{"say what to subscribe to: --topic"});
     }
@@ -301,6 +337,8 @@ class Sub final : public Subcommand {
   CLI::App& app_;
   ConnectionFlags flags_;
   std::vector<std::string> topics_;
+  std::optional<std::string> history_;
+  std::string start_ = "first";
   std::vector<std::string> unsubscribe_;
   std::uint32_t qos_ = 0;
   std::optional<std::uint64_t> count_;

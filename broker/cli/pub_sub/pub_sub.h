@@ -82,6 +82,7 @@ struct SubCommand {
   bool remove_retained = false;
   bool retain_as_published = false;
   std::uint32_t subscription_identifier = 0;  // 0 means none.
+  bool reads_history = false;                 // The `topics` then begin with $history/NAME/START.
 };
 
 // This exit code means that `sub --timeout` has expired. mosquitto_sub uses the same code.

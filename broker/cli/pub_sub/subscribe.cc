@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "broker/cli/pub_sub/session.h"
+#include "broker/client/messages/history_message.h"
 #include "broker/mqtt/text/utf8.h"
 
 namespace godwit::cli {
@@ -61,6 +62,8 @@ class Subscriber final : public PubSubSession {
   }
 
  private:
+  using Time = std::chrono::system_clock::time_point;
+
   // Sends UNSUBSCRIBE and SUBSCRIBE as needed. Returns false after it has reported an error.
   bool ask() {
     if (!command_.unsubscribe.empty()) {
@@ -84,7 +87,10 @@ class Subscriber final : public PubSubSession {
       request.options.retain_as_published = command_.retain_as_published;
       requests.push_back(request);
     }
-    return taken(client().subscribe(requests, command_.subscription_identifier, now()));
+    const bool wants_marks =
+        command_.reads_history && mqtt::is_v5(command_.connection.settings.version);
+    return taken(client().subscribe(requests, command_.subscription_identifier, now(),
+                                    wants_marks ? client::properties_for_marks() : Bytes()));
   }
 
   bool taken(const Result<mqtt::PacketId, client::RequestError>& id) {
@@ -94,14 +100,16 @@ class Subscriber final : public PubSubSession {
     return id.has_value();
   }
 
+  void explained(std::string_view reason) override { reason_ = ", " + std::string(reason); }
+
   void subscribed(mqtt::PacketId, ByteView reason_codes) override {
     std::size_t refusals = 0;
     for (std::size_t i = 0; i < reason_codes.size(); ++i) {
       const auto code = static_cast<mqtt::ReasonCode>(reason_codes[i]);
       if (is_error(code)) {
         ++refusals;
-        report(fmt::format("the broker refused the subscription to `{}`: {}", command_.topics[i],
-                           reason_code_name(code)));
+        report(fmt::format("the broker refused the subscription to `{}`: {}{}", command_.topics[i],
+                           reason_code_name(code), std::exchange(reason_, {})));
       }
     }
     if (refusals == reason_codes.size() || command_.exit_after_subscribe) {
@@ -115,7 +123,18 @@ class Subscriber final : public PubSubSession {
     }
   }
 
-  void message(const mqtt::Publish& message) override {
+  void message(const mqtt::Publish& packet) override {
+    if (!command_.reads_history) {
+      take(packet, std::chrono::system_clock::now());
+    } else if (auto past = client::read_history_message(packet); past.original) {
+      past.original->properties = packet.properties;  // They have the position.
+      take(*past.original, past.time_milliseconds
+                               ? Time(std::chrono::milliseconds(*past.time_milliseconds))
+                               : std::chrono::system_clock::now());
+    }
+  }
+
+  void take(const mqtt::Publish& message, Time time) {
     if (done_ || (command_.retained == RetainedChoice::kNoRetained && message.retain)) {
       return;
     }
@@ -135,7 +154,7 @@ class Subscriber final : public PubSubSession {
     if (command_.remove_retained && message.retain && !message.payload.empty()) {
       queue_removal(message.topic.text());
     }
-    print(message);
+    print(message, time);
     if (++count_ == command_.count) {
       end();
     }
@@ -147,13 +166,13 @@ class Subscriber final : public PubSubSession {
     });
   }
 
-  void print(const mqtt::Publish& message) {
+  void print(const mqtt::Publish& message, Time time) {
     constexpr std::uint64_t kSteps = 1'000'000;
     if (command_.printed_percent < 100 && static_cast<double>(chance().next_u64() % kSteps) >=
                                               command_.printed_percent / 100 * kSteps) {
       return;
     }
-    if (!command_.format.append_to(text_, message, std::chrono::system_clock::now())) {
+    if (!command_.format.append_to(text_, message, time)) {
       warn(fmt::format("the payload of a message to `{}` is not JSON", message.topic.text()));
     }
     if (warns_of_line_end_ && mqtt::find_invalid_utf8(as_text(message.payload))) {
@@ -246,6 +265,7 @@ class Subscriber final : public PubSubSession {
   const SubCommand& command_;
   bool warns_of_line_end_;
   std::string text_;
+  std::string reason_;                // The broker explains its first refusal with this.
   std::deque<std::string> removals_;  // Topics whose removal has not been sent yet.
   std::size_t removal_bytes_ = 0;
   Instant removals_until_ = kNever;

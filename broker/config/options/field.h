@@ -53,8 +53,8 @@ inline constexpr std::string_view kChoices<DefaultThreads>[] = {"few", "auto"};
 template <>
 inline constexpr std::string_view kChoices<front::BeatMode>[] = {"auto", "fixed", "off"};
 template <>
-inline constexpr std::string_view kChoices<connector::Kind>[] = {"mqtt",  "webhook",  "postgresql",
-                                                                 "kafka", "rabbitmq", "local"};
+inline constexpr std::string_view kChoices<connector::Kind>[] = {
+    "mqtt", "webhook", "postgresql", "kafka", "rabbitmq", "local", "history"};
 template <>
 inline constexpr std::string_view kChoices<connector::Body>[] = {"envelope", "payload", "lines"};
 template <>

@@ -223,6 +223,31 @@ constexpr std::array kGeneralRows = {
         .field = OPTION_FIELD(config.mqtt.client_events),
     },
     Option{
+        .name = "delayed.messages_max",
+        .type = OptionType::kInteger,
+        .min = 0,
+        .max = 10'000'000,
+        .help = "So many messages of `$delayed/SECONDS/TOPIC` may wait in the cluster. With 0, "
+                "such a topic is an ordinary one.",
+        .field = OPTION_FIELD(config.delayed.messages_max),
+    },
+    Option{
+        .name = "delayed.bytes_max",
+        .type = OptionType::kBytes,
+        .min = 1'024,
+        .max = std::int64_t{1} << 40U,
+        .help = "Their size. They are in the memory of each replica.",
+        .field = OPTION_FIELD(config.delayed.bytes_max),
+    },
+    Option{
+        .name = "delayed.seconds_max",
+        .type = OptionType::kInteger,
+        .min = 1,
+        .max = 315'360'000,
+        .help = "A longer delay is refused.",
+        .field = OPTION_FIELD(config.delayed.seconds_max),
+    },
+    Option{
         .name = "access.allow_anonymous",
         .type = OptionType::kBoolean,
         .reloadable = true,

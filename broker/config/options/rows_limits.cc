@@ -247,6 +247,14 @@ constexpr std::array kLimitRows = {
         .field = OPTION_FIELD(config.limits.handshakes_max),
     },
     Option{
+        .name = "limits.history_readers_max",
+        .type = OptionType::kInteger,
+        .min = 1,
+        .max = 100'000,
+        .help = "Readers of histories at each I/O thread.",
+        .field = OPTION_FIELD(config.limits.history_readers_max),
+    },
+    Option{
         .name = "limits.waiting_logins_max",
         .type = OptionType::kInteger,
         .min = 1,

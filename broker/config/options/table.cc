@@ -83,6 +83,7 @@ constexpr std::array kSections = {
     Section{.name = "http",
             .help = "The web page, the administration, health and metrics over HTTP/1.1."},
     Section{.name = "mqtt", .help = "What clients are offered of the optional parts of MQTT."},
+    Section{.name = "delayed", .help = "Messages that are published later: see `docs/delayed.md`."},
     Section{.name = "coap", .help = "What all CoAP listeners share."},
     Section{.name = "amqp", .help = "What all AMQP listeners share."},
     Section{.name = "access", .help = "Who may connect, and what they may do: see `access.md`."},

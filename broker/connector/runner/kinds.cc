@@ -42,6 +42,9 @@ Result<void, outbound::Fault> attempt(const connector::Definition& definition,
   switch (definition.kind) {
     case connector::Kind::kLocal:
       return connector::attempt_locally(definition, port);
+    case connector::Kind::kHistory:
+      port.ready();  // Only a test gets here, and a history has no target that could fail it.
+      return {};
 #ifdef GODWIT_HAS_BRIDGE
     case connector::Kind::kMqtt:
       return bridge::attempt(definition, *credentials, port);

@@ -49,8 +49,8 @@ Result<void> Runner::run() {
   is_subscribed_ = true;
   log_.info("connector_started", {{"kind", connector::name_of(task_.definition.kind)},
                                   {"paused", task_.is_paused ? "true" : "false"}});
-  if (task_.is_paused) {
-    board_.set(State::kPaused);
+  if (task_.is_paused || task_.definition.kind == connector::Kind::kHistory) {
+    board_.set(task_.is_paused ? State::kPaused : State::kRunning);
     while (link.wait(kNever)) {  // It counts the messages of QoS 0.
     }
   } else {

@@ -39,6 +39,8 @@ struct QueueCounts {
   std::uint64_t filtered = 0;
   std::uint64_t qos0_dropped = 0;  // These have found no room, and are not in `taken`.
   mqtt::Part part = {};
+  bool is_history =
+      false;  // The messages that are counted as waiting are then those that it keeps.
 };
 
 // `skipped` counts the sequences that the connector never saw, and is older than `counts`. It
@@ -48,6 +50,13 @@ inline void draw_balance(const QueueCounts& counts, std::uint64_t skipped, Statu
     return from - std::min(from, what);
   };
   status.taken = counts.taken;
+  if (counts.is_history) {
+    status.delivered = counts.taken;
+    status.kept = counts.waiting;
+    status.kept_bytes = counts.waiting_bytes;
+    status.kept_seconds = counts.oldest_age_seconds;
+    return;
+  }
   status.waiting = counts.waiting;
   status.filtered = counts.filtered;
   status.dead = counts.rejected + counts.dead_lettered;

@@ -21,22 +21,6 @@ std::string name_of_part(std::string_view connector, std::uint8_t index) {
   return index == 0 ? std::string(connector) : fmt::format("{}.{}", connector, index);
 }
 
-std::string suffix_of_part(std::string_view connector, std::uint8_t index, const PlaceOf& hash_of) {
-  // The ids must outlast a restore into more shards, so this is not the cluster's number.
-  constexpr std::uint64_t kPlaces = 256;
-  if (index == 0) {
-    return {};
-  }
-  const std::string first = std::string(mqtt::kConnectorPrefix).append(connector);
-  const std::uint64_t place = (hash_of(first) + index) % kPlaces;
-  for (std::uint64_t number = 0;; ++number) {
-    std::string suffix = fmt::format(".{}.{}", index, number);
-    if (hash_of(first + suffix) % kPlaces == place) {
-      return suffix;
-    }
-  }
-}
-
 Definition part_of(Definition whole, mqtt::Part part, std::string suffix) {
   whole.part = part;
   whole.part_suffix = std::move(suffix);
@@ -52,12 +36,14 @@ Status sum_of(std::span<const Status> parts) {
     return std::tuple(gravity_of(one), !one.first_id.empty(), one.last_error_milliseconds);
   });
   for (const Status& one : parts.subspan(1)) {
-    for (const auto count : {&Status::taken, &Status::delivered, &Status::waiting, &Status::dead,
-                             &Status::missing, &Status::waiting_bytes, &Status::received,
-                             &Status::filtered, &Status::missing_qos0, &Status::lag}) {
+    for (const auto count :
+         {&Status::taken, &Status::delivered, &Status::waiting, &Status::dead, &Status::missing,
+          &Status::waiting_bytes, &Status::received, &Status::filtered, &Status::missing_qos0,
+          &Status::lag, &Status::kept, &Status::kept_bytes}) {
       sum.*count += one.*count;
     }
     sum.oldest_age_seconds = std::max(sum.oldest_age_seconds, one.oldest_age_seconds);
+    sum.kept_seconds = std::max(sum.kept_seconds, one.kept_seconds);
     sum.is_subscribed = sum.is_subscribed && one.is_subscribed;
   }
   sum.is_owner = worst.is_owner;

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -19,12 +18,6 @@ namespace godwit::connector {
 [[nodiscard]] inline std::string_view whole_of(std::string_view name) {
   return name.substr(0, name.find('.'));
 }
-
-// Returns what the client id of a part has behind that of the first. It ends in a number that puts
-// the parts into consecutive shards. `hash_of` is the hash that places a client id.
-using PlaceOf = std::function<std::uint64_t(std::string_view)>;
-[[nodiscard]] std::string suffix_of_part(std::string_view connector, std::uint8_t index,
-                                         const PlaceOf& hash_of);
 
 // Returns the definition that one part runs, with its share of the limits.
 [[nodiscard]] Definition part_of(Definition whole, mqtt::Part part, std::string suffix);

@@ -14,13 +14,13 @@
 namespace godwit::connector {
 namespace {
 
-// The session keeps the name of its life as a subscription, which a restore drops.
-constexpr std::string_view kLifeFilter = "$connector/life/";
+using mqtt::kLifeFilter;
 
 client::ClientSettings settings_of(const Definition& definition, bool takes) {
   const auto term = [](std::string_view name, std::uint64_t value) {
     return client::UserProperty{std::string(name), std::to_string(value)};
   };
+  const bool is_history = definition.kind == Kind::kHistory;
   client::ClientSettings settings;
   settings.client_id = definition.session_id();
   settings.clean_start = false;
@@ -31,11 +31,12 @@ client::ClientSettings settings_of(const Definition& definition, bool takes) {
   settings.user_properties = {
       term(mqtt::kQueueMessagesTerm, definition.queue_messages_max),
       term(mqtt::kQueueBytesTerm, definition.queue_bytes_max),
-      term(mqtt::kRefusesTerm, definition.when_full == WhenFull::kRefuse ? 1 : 0),
-      term(mqtt::kTakesTerm, takes ? 1 : 0),
-      term(mqtt::kQueuesQos0Term, definition.queue_qos0 ? 1 : 0),
+      term(mqtt::kRefusesTerm, definition.when_full == WhenFull::kRefuse && !is_history ? 1 : 0),
+      term(mqtt::kTakesTerm, takes && !is_history ? 1 : 0),
+      term(mqtt::kQueuesQos0Term, definition.queue_qos0 || is_history ? 1 : 0),
       term(mqtt::kQueuesRetainedTerm, definition.copy_retained ? 1 : 0),
-      term(mqtt::kPartTerm, definition.part.number())};
+      term(mqtt::kPartTerm, definition.part.number()),
+      term(mqtt::kKeepSecondsTerm, is_history ? definition.keep_seconds : 0)};
   settings.limits.receive_maximum = definition.in_flight_max;
   settings.limits.in_flight_max = definition.in_flight_max;
   return settings;

@@ -20,7 +20,8 @@ struct QueueLimits {
   bool refuses = false;       // Publishes for a full queue are refused, and it drops nothing.
   bool dead_letters = false;  // A dropped message is published below $dead/.
   bool queues_qos0 = false;
-  mqtt::Part part = {};  // Only a connector has parts.
+  mqtt::Part part = {};            // Only a connector has parts.
+  std::uint32_t keep_seconds = 0;  // Only a history has this.
 };
 
 struct QueueRule {

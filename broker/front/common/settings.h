@@ -119,6 +119,13 @@ struct StampRule {
   std::string filter;
 };
 
+// These limits are for the delayed messages of the whole cluster.
+struct DelayedLimits {
+  std::uint32_t messages_max = 0;  // With 0, a topic below $delayed/ is an ordinary one.
+  std::size_t bytes_max = std::size_t{256} << 20U;
+  std::uint32_t seconds_max = 4'294'967;
+};
+
 struct FrontSettings {
   ThreadIndex self;
   std::uint16_t thread_count = 1;
@@ -162,6 +169,8 @@ struct FrontSettings {
   BeatSettings beat = {};
   std::vector<StampRule> stamps = {};
   std::vector<GroupRule> group_rules = {};
+  DelayedLimits delayed = {};
+  std::uint32_t history_readers_max = 256;  // This limit is for each front.
 
   [[nodiscard]] std::string_view listener_name(std::uint16_t number) const {
     return number < listener_names.size() ? listener_names[number] : std::string_view();

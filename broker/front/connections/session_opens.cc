@@ -41,7 +41,8 @@ records::QueueChoices choices_for(const PendingConnect& connect, const QueueLimi
           .dead_letters = queue.dead_letters,
           .takes_nothing = connect.takes_nothing,
           .qos0 = qos0,
-          .part = queue.part};
+          .part = queue.part,
+          .keep_seconds = queue.keep_seconds};
 }
 
 // Returns the options of a queue that the shard has not accepted, or an empty text.

@@ -26,6 +26,14 @@ bool may_overtake(const SessionSlot& slot) {
 
 }  // namespace
 
+Wills::Wills(const Needs& needs, MetricSheet& metrics)
+    : needs_(needs),
+      delayed_published_(metrics.add({MetricKind::kCounter, "godwit_delayed_published_total",
+                                      "Delayed messages that were due, and published."})),
+      delayed_denied_(
+          metrics.add({MetricKind::kCounter, "godwit_delayed_denied_total",
+                       "Delayed messages whose sender had lost the right when they were due."})) {}
+
 // E-021: a will is authorized again, because users, bans and rules may have changed since CONNECT.
 bool Wills::is_allowed(const Author& author, const mqtt::Publish& will, Instant now) {
   const std::string_view user = author.subject.principal.user_name.view();
@@ -36,14 +44,9 @@ bool Wills::is_allowed(const Author& author, const mqtt::Publish& will, Instant 
                                    .has_grant = !author.subject.principal.grant.empty()};
   const bool is_out = (logins != nullptr && logins->is_removed(owner)) ||
                       (bans != nullptr && bans->find({author.subject.client_id, user, {}}, now));
-  const bool allowed =
-      !is_out &&
-      needs_.policy.authorize(author.subject, access::Request::to_publish(will.qos, will.retain),
-                              will.topic);
-  if (!allowed) {
-    needs_.probe.denied(DeniedAction::kWill);
-  }
-  return allowed;
+  return !is_out &&
+         needs_.policy.authorize(author.subject, access::Request::to_publish(will.qos, will.retain),
+                                 will.topic);
 }
 
 void Wills::match(const records::WillToMatch& will, Instant now) {
@@ -66,11 +69,22 @@ void Wills::route(const records::WillToMatch& will, Instant now) {
       needs_.probe.show({}, publish);
       fire.destinations = needs_.fanout.destinations(publish, source_of(record, now));
     }
+  } else if (will.delayed != records::Delayed::kNo) {
+    // It was acknowledged, so no limit drops it.
+    const bool may_go = will.delayed == records::Delayed::kByBroker ||
+                        is_allowed({{principal, will.client_id}, will.by_password}, publish, now);
+    (may_go ? delayed_published_ : delayed_denied_).increment();
+    if (may_go) {
+      needs_.probe.show(will.client_id, publish);
+      fire.destinations = needs_.fanout.destinations(publish, source_of(record, now));
+    }
   } else if (needs_.acceptance.verdict({Acceptance::From::kWill, record.tenant, publish}, now) !=
              Verdict::kAccept) {
     needs_.probe.message_dropped(DropReason::kQueueFull);
   } else if (!are_all_out_ &&
-             is_allowed({{principal, will.client_id}, will.by_password}, publish, now)) {
+             !is_allowed({{principal, will.client_id}, will.by_password}, publish, now)) {
+    needs_.probe.denied(DeniedAction::kWill);
+  } else if (!are_all_out_) {
     needs_.probe.will_published();
     needs_.probe.show(will.client_id, publish);
     fire.destinations = needs_.fanout.destinations(publish, source_of(record, now));
@@ -117,6 +131,7 @@ void Wills::publish_at_stop(std::span<const records::WillToMatch> waiting, Insta
 
 void Wills::publish_at_stop(const Author& author, mqtt::Publish publish, PublishSource source) {
   if (!is_allowed(author, publish, source.received)) {
+    needs_.probe.denied(DeniedAction::kWill);
     return;
   }
   // E-023: queues in memory end with the process. At QoS 0 the will passes them, and so it reaches

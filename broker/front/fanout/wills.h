@@ -1,5 +1,5 @@
-// Wills publishes the wills that shards hold (section 3.1.2.5). A shard decides when a will is due,
-// and a front authorizes it and finds its destinations (P-5).
+// Wills publishes the wills that shards hold (section 3.1.2.5), and their delayed messages. A shard
+// decides when a will is due, and a front authorizes it and finds its destinations (P-5).
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -25,7 +25,7 @@ class Wills {
     WayWaits& way_waits;
     const Instant& turn_time;
   };
-  explicit Wills(const Needs& needs) : needs_(needs) {}
+  Wills(const Needs& needs, MetricSheet& metrics);
 
   // Tells the shard of a due will where that will goes.
   void match(const records::WillToMatch& will, Instant now);
@@ -44,6 +44,8 @@ class Wills {
   void publish_at_stop(const Author& author, mqtt::Publish publish, PublishSource source);
 
   Needs needs_;
+  Metric& delayed_published_;
+  Metric& delayed_denied_;
   bool are_all_out_ = false;  // The shards are in memory, and the stop has published their wills.
 };
 

@@ -28,6 +28,13 @@ void await_pubrec(InShard& session, mqtt::PacketId id) {
   }
 }
 
+void await_acceptance(InShard& session, mqtt::PacketId id) {
+  await_pubrec(session, id);
+  if (session.refused.erase(id) > 0) {
+    session.decided.erase(id);
+  }
+}
+
 AckKind kind_of_puback(const Connection& connection, mqtt::ReasonCode reason) {
   if (reason == mqtt::kFilteredByConnector && connection.is_connector) {
     return AckKind::kFiltered;
@@ -46,10 +53,7 @@ ShardWaiter DurableExchange::waiter_of(const Connection& connection) const {
 
 void DurableExchange::receive(Connection& connection, const mqtt::Publish& publish, Instant now) {
   const SessionSlot& slot = *connection.slot();
-  await_pubrec(*slot.in_shard, publish.packet_id);
-  if (slot.in_shard->refused.erase(publish.packet_id) > 0) {
-    slot.in_shard->decided.erase(publish.packet_id);
-  }
+  await_acceptance(*slot.in_shard, publish.packet_id);
   const PublishSource source{
       .tenant = slot.session.key.tenant, .publisher = &slot, .received = now};
   records::Qos2Receive receive{
@@ -84,6 +88,15 @@ void DurableExchange::receive(Connection& connection, const mqtt::Publish& publi
   if (planted(Mutant::kPubrecBeforeCommit)) {
     needs_.wire.send_ack(connection, PacketType::kPubrec, publish.packet_id, ReasonCode::kSuccess);
   }
+}
+
+void DurableExchange::receive_for(Connection& connection, mqtt::PacketId id, std::string record,
+                                  ShardId to) {
+  InShard& session = *connection.slot()->in_shard;
+  await_acceptance(session, id);
+  needs_.link.request(session.shard,
+                      records::Qos2Receive{session.by, id, std::move(record), {.shards = {to}}},
+                      waiter_of(connection));
 }
 
 void DurableExchange::refuse(Connection& connection, mqtt::PacketId id, ReasonCode reason) {
@@ -185,7 +198,7 @@ void DurableExchange::deliver(const records::Delivered& delivered, Instant now) 
   const records::MessageRecord record = read_record(delivered.record);
   mqtt::Publish publish = to_publish(record, delivered.age);
   if (connection->is_connector) {
-    publish.properties = with_place(publish.properties, delivered, record.was_qos0, properties_);
+    publish.properties = with_place(publish.properties, delivered, record, properties_);
   }
   const DeliveryFlags flags{.qos = delivery.qos,
                             .retain = delivery.retain,

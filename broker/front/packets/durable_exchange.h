@@ -9,7 +9,7 @@
 #include "broker/front/connections/admission/admission.h"
 #include "broker/front/connections/lifecycle.h"
 #include "broker/front/fanout/fanout.h"
-#include "broker/front/packets/subscribe_order.h"
+#include "broker/front/packets/subscribe/subscribe_order.h"
 #include "broker/front/shards/shard_link.h"
 
 namespace godwit::front {
@@ -36,6 +36,8 @@ class DurableExchange {
 
   // Sends a QoS 2 publish to the shard: packet id, message and destinations are one command (P-3).
   void receive(Connection& connection, const mqtt::Publish& publish, Instant now);
+  // Does the same for a record that only this shard gets.
+  void receive_for(Connection& connection, mqtt::PacketId id, std::string record, ShardId to);
   // Refuses a QoS 2 publish. The client gets the refusal after the replies that it already waits
   // for, and only when the shard has freed the packet id. The shard may still hold that id if the
   // publish is a resend.

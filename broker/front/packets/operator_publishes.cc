@@ -9,6 +9,14 @@
 namespace godwit::front {
 
 std::optional<Objection> OperatorPublishes::objection(const Outline& outline) {
+  if (needs_.delays.applies(outline.topic, {})) {
+    const auto asked = needs_.delays.read(outline.topic, outline.payload_bytes);
+    if (!asked) {
+      return Objection{"delay_refused", "The message cannot be delayed: " +
+                                            std::string(Delays::explain(asked.error())) + '.'};
+    }
+    return objection({asked->topic, outline.qos, outline.retain, outline.payload_bytes});
+  }
   if (is_broker_topic(outline.topic) || outline.topic.text().starts_with("$share/")) {
     return Objection{"reserved_topic", "Clients may not publish below $SYS/ or $share/."};
   }
@@ -70,8 +78,31 @@ std::optional<Objection> OperatorPublishes::limit_in_the_way(const Outline& outl
   return std::nullopt;
 }
 
+bool OperatorPublishes::delay(mqtt::Publish publish, std::function<void(bool)>& done) {
+  if (needs_.settings.delayed.messages_max == 0 || !needs_.delays.applies(publish.topic, {})) {
+    return false;
+  }
+  const auto asked = needs_.delays.read(publish.topic, publish.payload.size());
+  if (!asked) {
+    needs_.delays.note(asked.error(), {});
+    done(false);
+    return true;
+  }
+  Bytes properties;
+  publish.topic = asked->topic;
+  needs_.probe.publish_received(publish.qos);
+  stamp_sender(publish, {}, needs_.settings, properties);
+  const std::string record = needs_.delays.record_of(publish, asked->seconds, nullptr);
+  needs_.pending_acks.report_to(needs_.delays.send(publish, record, nullptr, needs_.now),
+                                std::move(done));
+  return true;
+}
+
 void OperatorPublishes::publish(TenantId tenant, const mqtt::Publish& publish,
                                 std::function<void(bool)> done) {
+  if (tenant != kOwnTenant && delay(publish, done)) {
+    return;
+  }
   if (!publish.retain || needs_.way_waits.may_route({tenant, publish.topic})) {
     route(tenant, publish, std::move(done));
     return;

@@ -8,20 +8,22 @@
 #include <cstddef>
 #include <functional>
 #include <optional>
+#include <string>
 #include <string_view>
 
 #include "broker/access/rules/policy.h"
 #include "broker/front/fanout/acceptance.h"
 #include "broker/front/fanout/fanout.h"
+#include "broker/front/packets/delays.h"
 #include "broker/front/retained/retained_home.h"
 #include "broker/front/shards/pending_acks.h"
 
 namespace godwit::front {
 
-// Says why a publish is refused. Both texts are literals.
+// Says why a publish is refused. The reason is a literal.
 struct Objection {
   std::string_view reason;
-  std::string_view sentence;
+  std::string sentence;
 };
 
 class OperatorPublishes {
@@ -36,6 +38,7 @@ class OperatorPublishes {
     FrontProbe& probe;
     const Instant& now;
     WayWaits& way_waits;
+    Delays& delays;
   };
   explicit OperatorPublishes(const Needs& needs) : needs_(needs) {}
 
@@ -60,6 +63,8 @@ class OperatorPublishes {
 
  private:
   void route(TenantId tenant, const mqtt::Publish& given, std::function<void(bool)> done);
+  // Returns false unless the message is a delayed one.
+  [[nodiscard]] bool delay(mqtt::Publish publish, std::function<void(bool)>& done);
   [[nodiscard]] std::optional<Objection> limit_in_the_way(const Outline& outline);
 
   Needs needs_;

@@ -79,6 +79,11 @@ Acceptance::Question question_of(const SessionSlot& slot, const mqtt::Publish& p
     refuse(connection, *packet, refusal);
     return;
   }
+  if (packet->topic.begins_with_dollar() &&
+      delays_.applies(packet->topic, client_id_of(connection))) {
+    delay(connection, *packet, has_place, now);
+    return;
+  }
   const mqtt::Frame* as_received = has_alias ? nullptr : &frame;
   if (!needs_.settings.stamps.empty() && stamp(slot, *packet)) [[unlikely]] {
     as_received = nullptr;
@@ -103,6 +108,46 @@ Acceptance::Question question_of(const SessionSlot& slot, const mqtt::Publish& p
   route(connection, *packet, as_received, has_place, now);
   if (is_timed) [[unlikely]] {
     needs_.stages.routed(connection, needs_.pending_acks.next_number());
+  }
+}
+
+[[gnu::cold, gnu::noinline]] void PublishFlow::delay(Connection& connection, mqtt::Publish publish,
+                                                     bool has_place, Instant now) {
+  const SessionSlot& slot = *connection.slot();
+  const auto asked =
+      delays_.read(publish.topic, publish.payload.size() + publish.properties.raw().size());
+  if (!asked) {
+    delays_.note(asked.error(), client_id_of(connection));
+    if (asked.error() == Delays::Fault::kLevel || asked.error() == Delays::Fault::kFull) {
+      static_cast<void>(refuse_at_limit(connection, publish, Verdict::kOverBudget));
+    } else if (mqtt::is_v5(connection.version) || publish.qos == Qos::kAtMostOnce) {
+      refuse(connection, publish, ReasonCode::kTopicNameInvalid);
+    } else {  // MQTT 3.x has no error reply, and a success would be false.
+      needs_.lifecycle.disconnect(connection, ReasonCode::kTopicNameInvalid,
+                                  Delays::explain(asked.error()));
+    }
+    return;
+  }
+  publish.topic = asked->topic;
+  if (const ReasonCode refusal = check(slot, publish); refusal != ReasonCode::kSuccess) {
+    refuse(connection, publish, refusal);
+    return;
+  }
+  static_cast<void>(stamp(slot, publish));
+  const Verdict verdict = delays_.verdict(question_of(slot, publish, has_place), now);
+  if ((verdict != Verdict::kAccept && refuse_at_limit(connection, publish, verdict)) ||
+      (publish.qos == Qos::kExactlyOnce && !note_qos2(connection, publish.packet_id))) {
+    return;
+  }
+  std::string record = delays_.record_of(publish, asked->seconds, &slot);
+  if (publish.qos == Qos::kExactlyOnce && slot.is_durable()) {
+    needs_.durable.receive_for(connection, publish.packet_id, std::move(record),
+                               needs_.shards.shard_of(slot.session.key.tenant, publish.topic));
+    return;
+  }
+  const std::uint64_t number = delays_.send(publish, record, &connection, now);
+  if (publish.qos == Qos::kAtMostOnce) {
+    needs_.pending_acks.report_to(number, [](bool /*is_safe*/) {});
   }
 }
 

@@ -5,6 +5,7 @@
 
 #include "broker/front/connections/lifecycle.h"
 #include "broker/front/fanout/acceptance.h"
+#include "broker/front/packets/delays.h"
 #include "broker/front/packets/durable_exchange.h"
 #include "broker/front/retained/retained_quota.h"
 #include "broker/front/shards/pending_acks.h"
@@ -27,7 +28,12 @@ class PublishFlow {
     FrontProbe& probe;
     Stages& stages;
   };
-  explicit PublishFlow(const Needs& needs) : needs_(needs) {}
+  PublishFlow(const Needs& needs, const Log& log, MetricSheet& metrics)
+      : needs_(needs),
+        delays_({needs.settings, needs.acceptance, needs.shards, needs.pending_acks, log},
+                metrics) {}
+
+  [[nodiscard]] Delays& delays() { return delays_; }
 
   void receive(Connection& connection, const mqtt::Frame& frame, Instant now);
   // Returns the payload of a PUBLISH at QoS 1 or 2 if the other nodes would get it in pieces, and
@@ -60,7 +66,11 @@ class PublishFlow {
   // returns false.
   [[nodiscard]] bool note_qos2(Connection& connection, mqtt::PacketId id);
 
+  // Handles a publish below $delayed/ that has passed `check`.
+  void delay(Connection& connection, mqtt::Publish publish, bool has_place, Instant now);
+
   Needs needs_;
+  Delays delays_;
   Bytes stamped_;
 };
 

@@ -23,29 +23,29 @@ namespace godwit::front {
 struct ShardWaiter {
   enum class Kind : std::uint8_t {
     kNobody,
-    kPublish,         // A pending acknowledgement (shards/pending_acks.h).
-    kOpen,            // A connection that opens its session, by connection number.
-    kSubscribe,       // A SUBSCRIBE or UNSUBSCRIBE to commit (packets/subscribe_replies.h).
-    kRetained,        // A session that receives retained messages, by Retained::number_of.
-    kNewestStored,    // A retained message published at QoS 0 (shards/shard_publisher.h).
+    kPublish,       // A pending acknowledgement (shards/pending_acks.h).
+    kOpen,          // A connection that opens its session, by connection number.
+    kSubscribe,     // A SUBSCRIBE or UNSUBSCRIBE to commit (packets/subscribe/subscribe_replies.h).
+    kRetained,      // A session that receives retained messages, by Retained::number_of.
+    kNewestStored,  // A retained message published at QoS 0 (shards/shard_publisher.h).
     kRetainedStored,  // A retained message that PendingRetained tracks (shards/pending_retained.h).
     kRead,            // A read of retained messages (retained/retained.h).
     kFarewell,        // A connection whose client has sent DISCONNECT, by connection number.
     kSession,         // A connection that ends if the request is refused, by connection number.
     kGroup,           // The home of a shared group, by connection number (see GroupStorage).
     kClaim,           // A claimed message of a shared group (fanout/shared/shared_groups.h).
-    kRoutes,          // A SUBSCRIBE that waits for other nodes (packets/subscribe_replies.h).
-    kFenced,          // A connection that was fenced after its DISCONNECT (see Takeovers).
-    kRetainedQuota,   // Publishes that wait for a place to be retained (retained/retained_quota.h).
-    kCatchUp,         // The administration (ShardLink::catch_up).
-    kPayload,         // A connection whose large payload goes ahead, by connection number.
-    kArrival,         // Messages that a shard passes on (shards/ordered_publishes.h).
-    kRenewal,         // A connection that has renewed its login, by connection number.
-    kEarly,           // A publish that has its PUBACK already, by its number in PendingAcks.
-    kDrain,           // A committed SUBSCRIBE that waits for the messages on the direct way.
-    kDeferred,        // A connection with a deferred request, by connection number.
-    kAfterDrain,      // The oldest function that ShardLink::after_drain has got.
-    kQueuedQos0,      // A publish at QoS 0 for queues, by key and bytes (fanout/qos0_queues.h).
+    kRoutes,  // A SUBSCRIBE that waits for other nodes (packets/subscribe/subscribe_replies.h).
+    kFenced,  // A connection that was fenced after its DISCONNECT (see Takeovers).
+    kRetainedQuota,  // Publishes that wait for a place to be retained (retained/retained_quota.h).
+    kCatchUp,        // The administration (ShardLink::catch_up).
+    kPayload,        // A connection whose large payload goes ahead, by connection number.
+    kArrival,        // Messages that a shard passes on (shards/ordered_publishes.h).
+    kRenewal,        // A connection that has renewed its login, by connection number.
+    kEarly,          // A publish that has its PUBACK already, by its number in PendingAcks.
+    kDrain,          // A committed SUBSCRIBE that waits for the messages on the direct way.
+    kDeferred,       // A connection with a deferred request, by connection number.
+    kAfterDrain,     // The oldest function that ShardLink::after_drain has got.
+    kQueuedQos0,     // A publish at QoS 0 for queues, by key and bytes (fanout/qos0_queues.h).
   };
   Kind kind = Kind::kNobody;
   std::uint64_t number = 0;  // At most 56 bits.

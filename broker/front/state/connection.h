@@ -116,8 +116,9 @@ struct Connection {
   bool fanning_out = false;         // Input waits for a fan-out over several turns.
   bool had_its_turn = false;        // No more input is processed in this turn.
   // Input is paused until shards reply. The client waits for routes (packets/route_wait.h), its
-  // session (connections/session_on_demand.h), an earlier packet (packets/subscribe_order.h), space
-  // for a retained message (retained/retained_quota.h), or the large publishes of other clients
+  // session (connections/session_on_demand.h), an earlier packet
+  // (packets/subscribe/subscribe_order.h), space for a retained message
+  // (retained/retained_quota.h), or the large publishes of other clients
   // (packets/large_publishes.h).
   bool waits_for_shards = false;
   // Input is paused because too many retained QoS 0 bytes are not stored yet

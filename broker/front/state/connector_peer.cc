@@ -43,17 +43,22 @@ void take_connector_terms(const mqtt::Connect& packet, PendingConnect& pending) 
   pending.own_queue = {.messages_max = static_cast<std::uint32_t>(term(mqtt::kQueueMessagesTerm)),
                        .bytes_max = term(mqtt::kQueueBytesTerm),
                        .refuses = term(mqtt::kRefusesTerm) != 0,
-                       .dead_letters = packet.client_id != mqtt::kDeadLetterSession,
+                       .dead_letters = packet.client_id != mqtt::kDeadLetterSession &&
+                                       term(mqtt::kKeepSecondsTerm) == 0,
                        .queues_qos0 = term(mqtt::kQueuesQos0Term) != 0,
-                       .part = mqtt::Part::from_number(term(mqtt::kPartTerm))};
+                       .part = mqtt::Part::from_number(term(mqtt::kPartTerm)),
+                       .keep_seconds = static_cast<std::uint32_t>(term(mqtt::kKeepSecondsTerm))};
   pending.queues_retained = term(mqtt::kQueuesRetainedTerm) != 0;
 }
 
 mqtt::PropertiesView with_place(mqtt::PropertiesView properties,
-                                const records::Delivered& delivered, bool was_qos0, Bytes& buffer) {
+                                const records::Delivered& delivered,
+                                const records::MessageRecord& record, Bytes& buffer) {
   const mqtt::QueuePlace place{
-      delivered.delivery.sequence.value(), records::to_milliseconds(delivered.delivery.time),
-      static_cast<std::uint64_t>(std::max<std::int64_t>(0, delivered.age.count())), was_qos0};
+      delivered.delivery.sequence.value(),
+      records::to_milliseconds(record.first_time.value_or(delivered.delivery.time)),
+      static_cast<std::uint64_t>(std::max<std::int64_t>(0, delivered.age.count())),
+      record.was_qos0};
   buffer.clear();
   append(buffer, properties.raw());
   mqtt::PropertiesWriter(buffer).pair({}, place.text());

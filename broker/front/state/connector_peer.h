@@ -4,6 +4,7 @@
 
 #include "broker/front/state/pending_connect.h"
 #include "broker/mqtt/codec/packet.h"
+#include "broker/records/message_record.h"
 #include "broker/records/shard_mail.h"
 
 namespace godwit::front {
@@ -21,7 +22,7 @@ inline constexpr std::string_view kViaProperty = "godwit-via";
 void take_connector_terms(const mqtt::Connect& packet, PendingConnect& pending);
 // Returns the properties followed by the message's place in its queue. They are kept in `buffer`.
 [[nodiscard]] mqtt::PropertiesView with_place(mqtt::PropertiesView properties,
-                                              const records::Delivered& delivered, bool was_qos0,
-                                              Bytes& buffer);
+                                              const records::Delivered& delivered,
+                                              const records::MessageRecord& record, Bytes& buffer);
 
 }  // namespace godwit::front

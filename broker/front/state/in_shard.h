@@ -66,7 +66,7 @@ struct InShard {
   // The client may see all topics except those that begin with '$', so delivery needs no check.
   bool all_topics_allowed = false;
   // Number of the client's SUBSCRIBEs and UNSUBSCRIBEs without a reply yet
-  // (packets/subscribe_order.h).
+  // (packets/subscribe/subscribe_order.h).
   std::uint32_t open_subscribes = 0;
   // The session's QoS 2 publishes before this count of packets/publish_order.h have reached their
   // destinations; 0 means that those of an earlier connection may not have.

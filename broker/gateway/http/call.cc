@@ -36,6 +36,14 @@ Flaw read_number(std::string_view text, std::uint32_t min, std::uint32_t max, st
   return is_valid ? Flaw() : fmt::format("must be a number from {} to {}", min, max);
 }
 
+Flaw flaw_of_name(std::string_view name) {
+  const bool is_valid =
+      !name.empty() && name.size() <= Limits::kQueueNameBytes && percent_encoded(name) == name;
+  return is_valid
+             ? Flaw()
+             : fmt::format("must be 1 to {} letters, digits, -, _ and ~", Limits::kQueueNameBytes);
+}
+
 class CallReader {
  public:
   CallReader(Call& call, const mqtt::CodecLimits& limits)
@@ -45,12 +53,19 @@ class CallReader {
   std::string read(const http::Request& request) {
     auto query = http::query_in(request.target);
     if (const Flaw flaw = read_name(http::path_in(request.target), query); !flaw.empty()) {
-      return fmt::format("The {} {}.", is_about_queue() ? "name of the queue" : "topic", flaw);
+      return fmt::format("The {} {}.",
+                         !has_name()                    ? "topic"
+                         : call_.kind == Call::kHistory ? "name of the history"
+                                                        : "name of the queue",
+                         flaw);
     }
     for (const auto& [name, raw] : query) {
       if (const Flaw flaw = read_parameter(name, raw); !flaw.empty()) {
         return fmt::format("The parameter `{}` {}.", name, flaw);
       }
+    }
+    if (std::string flaw = read_history(request); !flaw.empty()) {
+      return flaw;
     }
     if (call_.filters.empty() && (call_.kind == Call::kListen || call_.kind == Call::kFetch)) {
       return "The parameter `filter` is missing.";
@@ -64,7 +79,33 @@ class CallReader {
   }
 
  private:
-  [[nodiscard]] bool is_about_queue() const { return route_.path.ends_with("{name}"); }
+  [[nodiscard]] bool has_name() const { return route_.path.ends_with("{name}"); }
+
+  std::string read_history(const http::Request& request) {
+    call_.history = call_.kind == Call::kHistory ? call_.name : call_.history;
+    if (call_.history.empty()) {
+      return start_ ? "The parameter `start` needs `history`." : "";
+    }
+    // A browser that reconnects sends the same target, and the id that it has seen last.
+    if (const std::string_view id = request.field("Last-Event-ID");
+        !id.empty() && call_.kind == Call::kListen) {
+      const auto start = mqtt::parse_history_start(id);
+      if (!start || !std::holds_alternative<mqtt::HistoryPosition>(*start)) {
+        return "The Last-Event-ID is no position.";
+      }
+      start_ = *start;
+    }
+    if (call_.filters.size() > 1) {
+      return "A history is read with one `filter`.";
+    }
+    const std::string filter = call_.filters.empty() ? "#" : call_.filters.front();
+    call_.filters = {
+        mqtt::history_subscription(call_.history, start_.value_or(mqtt::FirstKept()), filter)};
+    const Flaw flaw = filter.starts_with("$share/")
+                          ? "is shared"
+                          : flaw_of(mqtt::TopicFilter::check(call_.filters.front(), limits_));
+    return flaw.empty() ? flaw : fmt::format("Below $history/NAME/START, the filter {}.", flaw);
+  }
 
   // Removes the topic from the query, if the path says that it is there.
   Flaw read_name(std::string_view path, http::Query& query) {
@@ -73,7 +114,7 @@ class CallReader {
       return {};
     }
     auto name = percent_decoded(path.substr(begin));
-    if (name == http::kInQuery && !is_about_queue()) {
+    if (name == http::kInQuery && !has_name()) {
       if (const auto given = std::ranges::find(query, "topic", &http::Query::value_type::first);
           given != query.end()) {
         name = http::query_decoded(given->second, false);
@@ -84,12 +125,8 @@ class CallReader {
       return "has a % without two hexadecimal digits";
     }
     call_.name = std::move(*name);
-    if (is_about_queue()) {
-      const bool is_valid = !call_.name.empty() && call_.name.size() <= Limits::kQueueNameBytes &&
-                            percent_encoded(call_.name) == call_.name;
-      return is_valid ? Flaw()
-                      : fmt::format("must be 1 to {} letters, digits, -, _ and ~",
-                                    Limits::kQueueNameBytes);
+    if (has_name()) {
+      return flaw_of_name(call_.name);
     }
     if (call_.name == "$share" || call_.name.starts_with("$share/")) {
       return "may not begin with $share";
@@ -110,7 +147,8 @@ class CallReader {
       return fmt::format("is given too often; the limit is {}", times_max);
     }
     seen_.push_back(name);
-    const auto value = http::query_decoded(raw, name == "filter");
+    const auto value =
+        http::query_decoded(raw, name == "filter" || name == "start" || name == "until");
     if (!value || mqtt::find_invalid_utf8(*value)) {
       return "is not UTF-8, has %00, or has a % without two hexadecimal digits";
     }
@@ -154,6 +192,19 @@ class CallReader {
       call_.filters.emplace_back(value);
       return flaw_of(mqtt::TopicFilter::check(value, limits_));
     }
+    if (name == "history") {
+      call_.history = value;
+      return flaw_of_name(value);
+    }
+    if (name == "start") {
+      const auto start = mqtt::parse_history_start(value);
+      start_ = start.value_or(mqtt::FirstKept());
+      return start ? Flaw() : "is not valid: " + start.error().text;
+    }
+    if (name == "until") {
+      call_.until = mqtt::parse_history_time(value);
+      return call_.until ? Flaw() : fmt::format("must be {}", mqtt::kTimeForms);
+    }
     if (name == "max") {
       return read_number(value, 0, Limits::kBatchMessages, call_.messages_max);
     }
@@ -172,6 +223,7 @@ class CallReader {
   const mqtt::CodecLimits& limits_;
   mqtt::PropertiesWriter properties_;
   std::vector<std::string_view> seen_;
+  std::optional<mqtt::HistoryStart> start_;
 };
 
 }  // namespace

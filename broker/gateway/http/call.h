@@ -12,6 +12,7 @@
 #include "base/bytes.h"
 #include "broker/gateway/http/problem.h"
 #include "broker/http/message.h"
+#include "broker/mqtt/text/history.h"
 #include "broker/mqtt/types/limits.h"
 #include "broker/mqtt/types/types.h"
 
@@ -25,6 +26,7 @@ struct Call {
     kRead,
     kForget,
     kListen,
+    kHistory,
     kFetch,
     kDeleteQueue,
     kDescribe,
@@ -41,6 +43,9 @@ struct Call {
   std::uint32_t wait_seconds = 0;
   std::uint32_t session_expiry_seconds = 7 * 24 * 3'600;
   std::string ack;
+  // With a history, `filters` has the one subscription that reads it.
+  std::string history;
+  std::optional<mqtt::HistoryTime> until;
   // A publish whose key is honoured logs in twice (clients/choice.h), so its credentials are kept.
   std::string idempotency_key;
   mqtt::Qos asked_qos = mqtt::Qos::kAtLeastOnce;  // With a key, `qos` is raised to 2.
@@ -65,7 +70,8 @@ inline constexpr auto kRoutes = std::to_array<Route>({
      "qos messageExpiry responseTopic correlationData userProperty"},
     {"read", "GET", "/v1/topics/{topic}"},
     {"forget", "DELETE", "/v1/topics/{topic}"},
-    {"listen", "GET", "/v1/events", "filter qos"},
+    {"listen", "GET", "/v1/events", "filter qos history start"},
+    {"history", "GET", "/v1/history/{name}", "filter start until max"},
     {"fetch", "POST", "/v1/queues/{name}", "filter max wait ack sessionExpiry"},
     {"delete_queue", "DELETE", "/v1/queues/{name}"},
     {"describe", "GET", "/v1/openapi.yaml"},

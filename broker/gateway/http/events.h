@@ -2,7 +2,7 @@
 // payload can begin an event of its own.
 #pragma once
 
-#include "broker/client/message_json.h"
+#include "broker/client/messages/message_json.h"
 #include "broker/gateway/http/problem.h"
 
 namespace godwit::door {

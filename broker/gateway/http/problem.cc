@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "broker/client/message_json.h"
+#include "broker/client/messages/message_json.h"
 
 namespace godwit::door {
 

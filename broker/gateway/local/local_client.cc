@@ -73,12 +73,13 @@ void LocalClient::refused(const client::Refusal& refusal) {
 }
 
 Result<void, client::RequestError> LocalClient::subscribe(std::span<const std::string> filters,
-                                                          mqtt::SubscriptionOptions options) {
+                                                          mqtt::SubscriptionOptions options,
+                                                          Bytes properties) {
   std::vector<mqtt::FilterRequest> requests;
   for (const std::string& filter : filters) {
     requests.push_back({mqtt::TopicFilter::from_checked(filter), options});
   }
-  const auto id = mqtt_.subscribe(requests, 0, now());
+  const auto id = mqtt_.subscribe(requests, 0, now(), std::move(properties));
   if (!id) {
     return fail(id.error());
   }

@@ -55,7 +55,8 @@ class LocalClient : public LocalConnection, protected client::ClientEvents {
   virtual void granted() {}
 
   [[nodiscard]] Result<void, client::RequestError> subscribe(std::span<const std::string> filters,
-                                                             mqtt::SubscriptionOptions options);
+                                                             mqtt::SubscriptionOptions options,
+                                                             Bytes properties = {});
   // Disconnects. The client is destroyed in the next turn.
   void disconnect();
 

@@ -11,6 +11,8 @@ namespace godwit::mqtt {
 // because a client may have it too (docs/adr/0055-reserved-names.md).
 inline constexpr std::string_view kConnectorUser = "$connector";
 inline constexpr std::string_view kConnectorPrefix = "$connector/";
+// The session keeps the name of its life as a subscription with this prefix, which a restore drops.
+inline constexpr std::string_view kLifeFilter = "$connector/life/";
 
 // With this PUBACK a connector says that its `select` has left the message out. It sends it only
 // from feature level 4 on. The standard lets a client send no other code of success than 0.

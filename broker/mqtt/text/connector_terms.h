@@ -18,6 +18,7 @@ inline constexpr std::string_view kTakesTerm = "takes";
 inline constexpr std::string_view kQueuesQos0Term = "qos0";
 inline constexpr std::string_view kQueuesRetainedTerm = "retained";
 inline constexpr std::string_view kPartTerm = "part";
+inline constexpr std::string_view kKeepSecondsTerm = "keep";  // It is 0 unless for a history.
 // CONNACK has this for each subscription of the session.
 inline constexpr std::string_view kFilterTerm = "filter";
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <string_view>
 
 #include "base/encoding/siphash.h"
@@ -37,5 +38,25 @@ struct Part {
   }
   friend bool operator==(const Part&, const Part&) = default;
 };
+
+// Returns the client id of a connector's part. It ends in a number that puts the parts into
+// consecutive shards. `hash_of` is the hash that places a client id.
+template <class Hash>
+[[nodiscard]] std::string id_of_part(const std::string& first, std::uint8_t index,
+                                     const Hash& hash_of) {
+  // The ids must outlast a restore into more shards, so this is not the cluster's number.
+  constexpr std::uint64_t kPlaces = 256;
+  if (index == 0) {
+    return first;
+  }
+  const std::uint64_t place = (hash_of(first) + index) % kPlaces;
+  std::string id = first + '.' + std::to_string(index) + '.';
+  for (std::size_t number = 0, stem = id.size();; ++number) {
+    id.resize(stem);
+    if (hash_of(id.append(std::to_string(number))) % kPlaces == place) {
+      return id;
+    }
+  }
+}
 
 }  // namespace godwit::mqtt

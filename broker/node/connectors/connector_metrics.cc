@@ -26,6 +26,13 @@ void add_connector_metrics(std::string_view name, const ConnectorSlot& slot, Met
   gauge("godwit_connector_paused", "1 if an operator has paused it.", status.state == "paused");
   gauge("godwit_connector_undefined", "1 if a queue has no definition.",
         status.state == "undefined");
+  if (status.kind == connector::name_of(connector::Kind::kHistory)) {
+    gauge("godwit_history_messages", "Messages that a history keeps.", status.kept);
+    gauge("godwit_history_bytes", "Size of the messages that a history keeps.", status.kept_bytes);
+    gauge("godwit_history_oldest_age_seconds", "Age of the oldest message of a history.",
+          status.kept_seconds);
+    return;
+  }
   gauge("godwit_connector_waiting_messages", "Messages in the backlog.", status.waiting);
   gauge("godwit_connector_waiting_bytes", "Size of the backlog.", status.waiting_bytes);
   gauge("godwit_connector_oldest_age_seconds", "Age of the oldest message in the backlog.",

@@ -22,7 +22,10 @@ void fit_to_level(Planned& planned, const Survey& survey) {
   const connector::Definition& its = planned.task->definition;
   // A changed task begins anew, so a rise of the level changes only those that can filter.
   planned.task->counts_filtered = survey.has_level_4 && !connector::option_of_level_4(its).empty();
-  if (!survey.has_level_4 && its.parts > 1) {
+  if (!survey.has_level_4 && its.kind == connector::Kind::kHistory) {
+    planned.problem = "kind: " + describe_lack(membership::Feature::kHistories);
+    planned.task.reset();
+  } else if (!survey.has_level_4 && its.parts > 1) {
     planned.problem = "parts: " + describe_lack(membership::Feature::kParts);
     planned.task.reset();
   } else if (!survey.has_level_4 && (its.queue_qos0 || its.copy_retained)) {
@@ -40,6 +43,13 @@ void fit_to_part(ConnectorSlot::Facts& facts, std::string_view client_id) {
   facts.defined_parts = its.parts;
   if (facts.is_owner && !facts.queue && facts.part.index == 0) {
     facts.part.count = its.parts;
+  }
+  if (facts.queue && facts.queue->is_history != (its.kind == connector::Kind::kHistory)) {
+    facts.planned->problem =
+        "kind: a queue does not become a history, nor a history a queue; choose another name, or "
+        "remove the connector first";
+    facts.planned->task.reset();
+    return;
   }
   // Each part would take the same messages in, or the same session at the remote broker.
   if (!facts.part.is_whole() && (its.kind == connector::Kind::kMqtt || !its.in.empty())) {
@@ -180,8 +190,8 @@ void Connectors::add_slot(std::string_view connector, std::uint8_t index) {
     const auto place_of = [this](std::string_view client_id) {
       return session::hash_of(shards_.placement_key, TenantId(), client_id);
     };
-    ids_[name] = std::string(mqtt::kConnectorPrefix).append(connector) +
-                 connector::suffix_of_part(connector, index, place_of);
+    ids_[name] =
+        mqtt::id_of_part(std::string(mqtt::kConnectorPrefix).append(connector), index, place_of);
   }
 }
 

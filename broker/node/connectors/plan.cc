@@ -40,7 +40,8 @@ ConnectorPlan plan_connectors(const config::Config& config,
       }
     }
     if (const auto found = plan.find(record.name); found != plan.end() && found->second.task) {
-      found->second.task->is_paused = record.is_paused;
+      found->second.task->is_paused =
+          record.is_paused && found->second.task->definition.kind != connector::Kind::kHistory;
     }
   }
   for (auto& [name, planned] : plan) {

@@ -22,7 +22,8 @@ connector::QueueCounts counts_of(const shard::DurableSession& session, shard::Sh
           .oldest_age_seconds = session::whole_seconds(now - std::min(oldest, now)),
           .filtered = session.row.filtered,
           .qos0_dropped = session.row.qos0_dropped,
-          .part = session.row.part};
+          .part = session.row.part,
+          .is_history = session.is_history()};
 }
 
 std::uint8_t parts_by_routes(const routing::ProcessRoutes& routes, std::string_view client_id) {

@@ -50,6 +50,8 @@ front::FrontSettings front_settings(const config::Config& config, const HashKey&
   settings.rate_ledger = std::make_shared<front::RateLedger>();
   settings.listener_names = config::listener_names(config.listeners);
   settings.client_events = config.mqtt.client_events;
+  settings.delayed = config.delayed;
+  settings.history_readers_max = config.limits.history_readers_max;
   settings.milliseconds_since_1970 = [] { return os::SystemWallClock().milliseconds_since_1970(); };
   settings.beat = {
       config.beat, std::chrono::milliseconds(config.beat_milliseconds),

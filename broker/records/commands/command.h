@@ -50,6 +50,9 @@ struct QueueChoices {
   bool takes_nothing = false;
   QueuedQos0 qos0 = QueuedQos0::kNone;  // It needs feature level 4.
   mqtt::Part part = {};  // It needs that level too, and counts only for a new session.
+  // It needs that level too. Unless it is 0, a new session is a history that keeps messages so
+  // long.
+  std::uint32_t keep_seconds = 0;
   friend bool operator==(const QueueChoices&, const QueueChoices&) = default;
 };
 
@@ -279,6 +282,7 @@ struct WillFire {
   SessionNumber session;
   WillNumber will;
   Destinations destinations;
+  bool cancels = false;  // An operator removes a delayed message, unless it is due.
   friend bool operator==(const WillFire&, const WillFire&) = default;
 };
 

@@ -51,26 +51,26 @@ class CommandReader {
     return attach;
   }
   Command read(pb::Open& from) {
-    Open open{
-        .tenant = TenantId(from.tenant()),
-        .client_id = std::move(*from.mutable_client_id()),
-        .user_name = std::move(*from.mutable_user_name()),
-        .client_hash = from.client_hash(),
-        .attachment = Attachment(from.attachment()),
-        .connection = ConnectionNumber(from.connection()),
-        .clean_start = from.clean_start(),
-        .expiry_interval_seconds = from.expiry_interval_seconds(),
-        .receive_maximum = fields_.receive_maximum(from.receive_maximum()),
-        .queue_messages_max = from.queue_messages_max(),
-        .queue_bytes_max = from.queue_bytes_max(),
-        .number = from.number(),
-        .registered = Epoch(from.registered()),
-        .is_name_ignored = from.is_name_ignored(),
-        .namesake_until = Epoch(from.namesake_until()),
-        .choices = {from.is_counted(), from.refuses(), from.dead_letters(), from.takes_nothing(),
-                    to_queued_qos0(from.queued_qos0()), mqtt::Part::from_number(from.part())},
-        .login = login_in(from),
-        .yields_after = Epoch(from.yields_after())};
+    Open open{.tenant = TenantId(from.tenant()),
+              .client_id = std::move(*from.mutable_client_id()),
+              .user_name = std::move(*from.mutable_user_name()),
+              .client_hash = from.client_hash(),
+              .attachment = Attachment(from.attachment()),
+              .connection = ConnectionNumber(from.connection()),
+              .clean_start = from.clean_start(),
+              .expiry_interval_seconds = from.expiry_interval_seconds(),
+              .receive_maximum = fields_.receive_maximum(from.receive_maximum()),
+              .queue_messages_max = from.queue_messages_max(),
+              .queue_bytes_max = from.queue_bytes_max(),
+              .number = from.number(),
+              .registered = Epoch(from.registered()),
+              .is_name_ignored = from.is_name_ignored(),
+              .namesake_until = Epoch(from.namesake_until()),
+              .choices = {from.is_counted(), from.refuses(), from.dead_letters(),
+                          from.takes_nothing(), to_queued_qos0(from.queued_qos0()),
+                          mqtt::Part::from_number(from.part()), from.keep_seconds()},
+              .login = login_in(from),
+              .yields_after = Epoch(from.yields_after())};
     if (from.has_will()) {
       open.will = will(*from.mutable_will());
     }
@@ -162,7 +162,7 @@ class CommandReader {
   }
   Command read(const pb::WillFire& from) {
     return WillFire{SessionNumber(from.session()), WillNumber(from.will()),
-                    destinations(from.destinations())};
+                    destinations(from.destinations()), from.cancels()};
   }
   Command read(const pb::OutboxDone& from) {
     OutboxDone done{

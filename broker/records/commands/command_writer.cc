@@ -84,6 +84,7 @@ class Writer {
     to.set_takes_nothing(open.choices.takes_nothing);
     to.set_queued_qos0(static_cast<std::uint32_t>(open.choices.qos0));
     to.set_part(open.choices.part.number());
+    to.set_keep_seconds(open.choices.keep_seconds);
     write_login(to, open.login);
     to.set_yields_after(open.yields_after.value());
   }
@@ -176,6 +177,7 @@ class Writer {
     pb::WillFire& to = *to_.mutable_will_fire();
     to.set_session(fire.session.value());
     to.set_will(fire.will.value());
+    to.set_cancels(fire.cancels);
     set_destinations(*to.mutable_destinations(), fire.destinations);
   }
   void operator()(const OutboxDone& done) {

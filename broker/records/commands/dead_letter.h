@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "broker/mqtt/text/connector_names.h"
+#include "broker/records/commands/delay.h"
 #include "broker/records/message_record.h"
 
 namespace godwit::records {
@@ -31,7 +32,8 @@ enum class LetterFlow : std::uint8_t {
 // A shard publishes a letter as a will of the connectors' user that belongs to no session.
 template <class Will>
 [[nodiscard]] bool is_dead_letter(const Will& will) {
-  return will.session == SessionNumber() && will.user_name == mqtt::kConnectorUser;
+  return will.session == SessionNumber() && will.user_name == mqtt::kConnectorUser &&
+         will.delayed == Delayed::kNo;
 }
 
 }  // namespace godwit::records

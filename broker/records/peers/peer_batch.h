@@ -67,7 +67,8 @@ struct Lease {
   // The lease covers the routes as of this log index. 0 means that it covers no routes, because a
   // SUBSCRIBE waits for this node to learn a route.
   std::uint64_t routes = 0;
-  Attachment attachment;  // Attachment of the requesting process; 0 if it has none (yet).
+  Attachment attachment;    // Attachment of the requesting process; 0 if it has none (yet).
+  DelayedUse delayed = {};  // It is news for a node without a replica, and no part of the promise.
 };
 // Tells the leader that all fronts of a process know the shard's routes up to this entry.
 struct RoutesKnown {
@@ -195,6 +196,7 @@ struct PeerBatch {
   std::vector<GroupQuery> group_queries;
   std::vector<GroupHint> group_hints;
   std::vector<RetainedAsk> retained_asks;
+  std::vector<HistoryAsk> history_asks;
   // An edge node has closed its last client, and uses no lease again. A storage node sends it back.
   bool is_farewell = false;
 
@@ -222,7 +224,7 @@ struct PeerBatch {
            leaders.empty() && outline_requests.empty() && outline_pieces.empty() &&
            witness_query.number == 0 && revocations.empty() && group_queries.empty() &&
            group_hints.empty() && !is_farewell && outage_query.number == 0 &&
-           outage_reports.empty() && retained_asks.empty();
+           outage_reports.empty() && retained_asks.empty() && history_asks.empty();
   }
 };
 

@@ -110,8 +110,11 @@ class PeerBatchReader {
 
   void read_answers(pb::PeerBatch& from, PeerBatch& peer_batch) {
     for (const pb::Lease& lease : from.leases()) {
-      peer_batch.leases.push_back(
-          {shard(lease.shard()), lease.request(), lease.routes(), Attachment(lease.attachment())});
+      peer_batch.leases.push_back({shard(lease.shard()),
+                                   lease.request(),
+                                   lease.routes(),
+                                   Attachment(lease.attachment()),
+                                   {lease.delayed_messages(), lease.delayed_bytes()}});
     }
     for (const pb::AttachReply& attach_reply : from.attach_replies()) {
       peer_batch.attach_replies.push_back(
@@ -189,6 +192,40 @@ class PeerBatchReader {
                                           shard(one.shard()), TenantId(one.tenant()), one.topic(),
                                           one.version()});
     }
+    for (const pb::HistoryAsk& one : from.history_asks()) {
+      fields_.expect(!mqtt::TopicFilter::check(one.filter(), {.topic_levels_max = UINT16_MAX}) &&
+                     one.kind() <= static_cast<std::uint32_t>(HistoryAsk::Kind::kFollow));
+      peer_batch.history_asks.push_back({fields_.narrow<ThreadIndex>(one.thread()), one.number(),
+                                         shard(one.shard()), one.client_id(),
+                                         static_cast<HistoryAsk::Kind>(one.kind()), one.sequence(),
+                                         from_milliseconds(one.since_ms()), one.filter()});
+    }
+  }
+
+  HistorySlice history_slice(pb::HistorySlice& from) {
+    HistorySlice slice{from.number(),
+                       static_cast<std::uint8_t>(from.parts()),
+                       from.life(),
+                       from_milliseconds(from.now_ms()),
+                       from_milliseconds(from.trimmed_ms()),
+                       from.first(),
+                       from.end(),
+                       from.next(),
+                       {},
+                       std::move(*from.mutable_messages()),
+                       std::move(*from.mutable_record())};
+    for (int at = 1; at < from.places_size(); at += 2) {
+      slice.places.push_back({from.places(at - 1), from_milliseconds(from.places(at))});
+    }
+    std::size_t count = slice.record.empty() ? 0 : 1;
+    for (BigEndianReader reader(as_bytes(slice.messages)); reader.left() > 0 && fields_.ok();
+         ++count) {
+      const auto message = take_record(reader);
+      fields_.expect(message && !message->is_ref);
+    }
+    fields_.expect(from.parts() <= mqtt::kPartsMax && count == slice.places.size() &&
+                   (slice.record.empty() || check_.is_message(slice.record)));
+    return slice;
   }
 
   void read_groups(const pb::PeerBatch& from, PeerBatch& peer_batch) {
@@ -311,6 +348,8 @@ class PeerBatchReader {
         return RetainedFound{from.retained_found().number(), std::move(message),
                              from.retained_found().is_as_far()};
       }
+      case pb::Answer::kHistorySlice:
+        return history_slice(*from.mutable_history_slice());
       case pb::Answer::ANSWER_NOT_SET:
         return std::nullopt;
     }

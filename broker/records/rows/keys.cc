@@ -121,6 +121,13 @@ Bytes Keys::page(SessionNumber session, QueueSequence first) const {
   return key;
 }
 
+Bytes Keys::index(SessionNumber history, std::uint8_t bucket, std::uint32_t segment) const {
+  Bytes key = of('x', history.value());
+  put_big_endian(key, bucket, 1);
+  put_big_endian(key, segment, 4);
+  return key;
+}
+
 Bytes Keys::window(SessionNumber session, QueueSequence sequence) const {
   Bytes key = window(session);
   put_big_endian(key, sequence.value(), 8);

@@ -17,6 +17,7 @@
 //   queue     'q' session u64, first sequence u64         → QueuePage
 //             'w' session u64, sequence u64               → WindowRow
 //             'i' session u64, packet id u16              → Qos2Row
+//             'x' session u64, bucket u8, segment u32     → a row of the index of a history
 //   message   'b' block u64                               → BodyBlock
 //             'n' block u64                               → BodyCounts
 //             'p' initial of a table, key without prefix  → PayloadRef of the message in that row
@@ -68,6 +69,8 @@ class Keys {
   [[nodiscard]] Bytes member(SessionNumber group, std::string_view client_id) const;
   [[nodiscard]] Bytes pages(SessionNumber session) const;
   [[nodiscard]] Bytes page(SessionNumber session, QueueSequence first) const;
+  [[nodiscard]] Bytes index(SessionNumber history, std::uint8_t bucket,
+                            std::uint32_t segment) const;
   [[nodiscard]] Bytes all_windows() const;
   [[nodiscard]] Bytes window(SessionNumber session) const;
   [[nodiscard]] Bytes window(SessionNumber session, QueueSequence sequence) const;

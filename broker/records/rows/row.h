@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "broker/records/commands/command.h"
+#include "broker/records/commands/delay.h"
 #include "broker/records/message_record.h"
 
 namespace godwit::records {
@@ -90,6 +91,7 @@ struct DueWillRow {
   bool by_password = false;  // No certificate has proven the user name.
   access::Grant grant = {};  // The will is judged under the grant of its connection.
   std::optional<ShardId> receipt_from = {};  // The will waits for the shard of its topic (P-24).
+  Delayed delayed = Delayed::kNo;
   friend bool operator==(const DueWillRow&, const DueWillRow&) = default;
 };
 
@@ -126,6 +128,16 @@ struct StraightRow {
   std::uint32_t queued = 0;
   bool is_full = false;  // The member's groups have been told to skip it.
   friend bool operator==(const StraightRow&, const StraightRow&) = default;
+};
+
+// A history is a session that keeps its queue, and delivers nothing (docs/internals/history.md).
+struct HistoryRow {
+  ShardTime oldest;
+  ShardTime trimmed;
+  std::uint32_t keep_seconds = 0;  // It is 0 for other sessions.
+  std::uint32_t indexed_from = 0;
+  std::uint32_t indexed_until = 0;
+  friend bool operator==(const HistoryRow&, const HistoryRow&) = default;
 };
 
 struct SessionRow {
@@ -185,6 +197,7 @@ struct SessionRow {
   std::uint64_t qos0_dropped = 0;
   Login login = {};
   StraightRow straight = {};
+  HistoryRow history = {};
   friend bool operator==(const SessionRow&, const SessionRow&) = default;
 };
 
@@ -229,8 +242,9 @@ struct QueuedMessage {
   std::uint32_t size_bytes = 0;  // Size that counts against the queue's limit.
   mqtt::Qos qos = mqtt::Qos::kAtLeastOnce;
   bool retain = false;
-  bool of_group = false;                   // The message comes from the shared group in its record.
-  std::vector<std::uint32_t> identifiers;  // Subscription Identifiers.
+  bool of_group = false;  // The message comes from the shared group in its record.
+  // These are Subscription Identifiers, and in a history the terms of the topic.
+  std::vector<std::uint32_t> identifiers;
   friend bool operator==(const QueuedMessage&, const QueuedMessage&) = default;
 };
 

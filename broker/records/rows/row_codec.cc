@@ -70,6 +70,11 @@ void write_choices(pb::SessionRow& to, const SessionRow& row) {
   to.set_filtered(row.filtered);
   to.set_part(row.part.number());
   to.set_least_parts(row.least_parts);
+  to.set_keep_seconds(row.history.keep_seconds);
+  to.set_oldest_ms(to_milliseconds(row.history.oldest));
+  to.set_trimmed_ms(to_milliseconds(row.history.trimmed));
+  to.set_indexed_from(row.history.indexed_from);
+  to.set_indexed_until(row.history.indexed_until);
 }
 
 void read_choices(const pb::SessionRow& from, SessionRow& row) {
@@ -88,6 +93,8 @@ void read_choices(const pb::SessionRow& from, SessionRow& row) {
   row.filtered = from.filtered();
   row.part = mqtt::Part::from_number(from.part());
   row.least_parts = static_cast<std::uint8_t>(from.least_parts());
+  row.history = {from_milliseconds(from.oldest_ms()), from_milliseconds(from.trimmed_ms()),
+                 from.keep_seconds(), from.indexed_from(), from.indexed_until()};
 }
 
 bool fits_u16(std::uint64_t value) { return value <= UINT16_MAX; }
@@ -419,6 +426,7 @@ Bytes encode(const DueWillRow& row) {
     to.set_receipt_from(row.receipt_from->value());
   }
   to.set_by_password(row.by_password);
+  to.set_delayed(static_cast<std::uint32_t>(row.delayed));
   write_grant(to, row.grant);
   return bytes_of(to);
 }
@@ -438,7 +446,8 @@ Result<DueWillRow, RecordError> decode_due_will(ByteView bytes) {
                     from->places(),
                     from->by_password(),
                     access::Grant::decode(from->grant()),
-                    from->has_receipt_from() ? std::optional(receipt_from) : std::nullopt};
+                    from->has_receipt_from() ? std::optional(receipt_from) : std::nullopt,
+                    to_delayed(from->delayed())};
 }
 
 Bytes encode(const OutboxRow& row) {

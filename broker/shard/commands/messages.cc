@@ -140,6 +140,11 @@ void Shard::apply_publish(ByteView record, const MessageRecord& message,
     }
     return;
   }
+  if (!message.delay.empty()) {
+    counters_.last_will = records::after(counters_.last_will);
+    wills_.delay(counters_.last_will, message, counters_.time);
+    return;
+  }
   if (message.is_news) {
     groups_.hear(message);
     return;
@@ -166,9 +171,9 @@ void Shard::operator()(const records::Requeue& requeue) {
   const ByteView record = as_bytes(requeue.message);
   BigEndianReader reader(record);
   const auto message = records::take_record(reader);
-  if (session == nullptr || session->row.ended || session->row.requeued != requeue.after ||
-      requeue.mark == requeue.after || !message || reader.left() > 0 ||
-      !message->is_for_subscribers()) {
+  if (session == nullptr || session->row.ended || session->is_history() ||
+      session->row.requeued != requeue.after || requeue.mark == requeue.after || !message ||
+      reader.left() > 0 || !message->is_for_subscribers()) {
     return;
   }
   // An operator copies dead letters to the end of their queue before removing them from its head.
@@ -272,6 +277,10 @@ void Shard::operator()(const records::Acks& acks) {
 }
 
 void Shard::operator()(const records::WillFire& fire) {
+  if (fire.cancels) {
+    wills_.cancel_delayed(fire.will, counters_.time);
+    return;
+  }
   const records::DueWillRow* will = wills_.to_publish(fire.will, counters_.time);
   if (will == nullptr) {
     rare_branch<"a will is fired twice or after its end">();

@@ -81,7 +81,7 @@ void Shard::operator()(const records::RetainedBatch& batch) {
   DurableSession* session = sessions_.find(batch.by);
   const bool is_repeat =
       session != nullptr && batch.number != 0 && batch.number <= session->row.retained_taken;
-  const auto options = session == nullptr || is_repeat
+  const auto options = session == nullptr || session->is_history() || is_repeat
                            ? std::nullopt
                            : sessions_.subscription(*session, batch.filter);
   if (!options) {

@@ -61,9 +61,9 @@ void tell_route(Effects& effects, const DurableSession& session, std::string_vie
 }
 
 void tell_own_route(Effects& effects, const DurableSession& session, bool add) {
-  if (auto route = own_route_of(session)) {
-    route->add = add;
-    effects.events.emplace_back(*std::move(route));
+  for (RouteChanged& route : own_routes_of(session)) {
+    route.add = add;
+    effects.events.emplace_back(std::move(route));
   }
 }
 
@@ -86,6 +86,22 @@ void set_login(DurableSession& session, const records::Login& login, HeldGrants&
     grants.hold(own.grant);
     effects.regranted.push_back(session.number);
   }
+}
+
+void set_queue(DurableSession& session, const records::Open& open, Sessions& sessions,
+               Effects& effects) {
+  records::SessionRow& row = session.row;
+  // The owner of a history may not know yet that the definition has another kind than the session.
+  if (session.is_history() && open.choices.keep_seconds == 0) {
+    return;
+  }
+  row.receive_maximum = open.choices.takes_nothing ? std::uint16_t{0} : open.receive_maximum;
+  row.queue_messages_max = open.queue_messages_max;
+  row.queue_bytes_max = open.queue_bytes_max;
+  row.refuses = is_of_group(open.client_id) ? row.refuses : open.choices.refuses;
+  row.dead_letters = open.choices.dead_letters;
+  choose_qos0(session, open.choices.qos0, sessions, effects);
+  review_fullness(session, sessions, effects);
 }
 
 }  // namespace
@@ -185,10 +201,13 @@ void Shard::connect(DurableSession& session, const records::Open& open) {
     session.row.has_clean_routes =
         entry_.is_level_4 && routing::is_of_clean(routing::toggle_clean(open.tenant)) &&
         (open.expiry_interval_seconds == 0 || planted(Mutant::kAllRoutesAreClean));
-    if (!open.choices.part.is_whole()) {
+    if (!open.choices.part.is_whole() || open.choices.keep_seconds != 0) {
       session.row.part = open.choices.part;
+      session.row.history.keep_seconds = open.choices.keep_seconds;
       tell_own_route(*entry_.effects, session, true);
     }
+  } else if (session.is_history() && open.choices.keep_seconds != 0) {
+    session.row.history.keep_seconds = open.choices.keep_seconds;
   }
   raise_epoch(session);
   session.row.user_name = open.user_name;
@@ -208,14 +227,7 @@ void Shard::connect(DurableSession& session, const records::Open& open) {
   session.row.connection = open.connection;
   session.row.expiry_interval_seconds = open.expiry_interval_seconds;
   expiry_seconds_max_ = std::max(expiry_seconds_max_, open.expiry_interval_seconds);
-  session.row.receive_maximum =
-      open.choices.takes_nothing ? std::uint16_t{0} : open.receive_maximum;
-  session.row.queue_messages_max = open.queue_messages_max;
-  session.row.queue_bytes_max = open.queue_bytes_max;
-  session.row.refuses = is_of_group(open.client_id) ? session.row.refuses : open.choices.refuses;
-  session.row.dead_letters = open.choices.dead_letters;
-  choose_qos0(session, open.choices.qos0, sessions_, *entry_.effects);
-  review_fullness(session, sessions_, *entry_.effects);
+  set_queue(session, open, sessions_, *entry_.effects);
   session.awaits_wills = wills_.has_any_of(open.tenant, open.client_id);
   arm_will(session, open.will, counters_);
   sessions_.touch(session);
@@ -358,7 +370,9 @@ void Shard::operator()(const records::Purge& purge) {
     return;
   }
   if (!purge.ends_session) {
-    delivery_.purge(*session, purge);
+    if (!session->is_history()) {  // Only its limits shorten a history.
+      delivery_.purge(*session, purge);
+    }
   } else if (session->row.epoch == purge.by.epoch && !session->connected() &&
              session->row.formers.empty()) {
     // The backlog of a removed connector is discarded without dead letters.

@@ -48,7 +48,7 @@ void Copies::give(DurableSession& session, ByteView record, records::QueuedMessa
   needs_.bodies.release(body);
 }
 
-void Copies::give_copy(Published& published, DurableSession& session, records::QueuedMessage copy) {
+void Copies::add_body(Published& published, records::QueuedMessage& copy) {
   if (!published.body) {
     published.body = needs_.bodies.add(published.record);
     // Without this reference the body is freed if the first receiver has no room for it.
@@ -56,6 +56,10 @@ void Copies::give_copy(Published& published, DurableSession& session, records::Q
   }
   copy.body = *published.body;
   copy.size_bytes = cost_of(published.record, copy);
+}
+
+void Copies::give_copy(Published& published, DurableSession& session, records::QueuedMessage copy) {
+  add_body(published, copy);
   needs_.delivery.give(session, std::move(copy));
 }
 
@@ -87,6 +91,12 @@ void Copies::give_to_subscribers(const MessageRecord& message, Published& publis
     const mqtt::Qos qos = mqtt::lower(message.qos, receiver.bits.granted_qos());
     // The front has given such a message to the client.
     if (qos == mqtt::Qos::kAtMostOnce || !may_take(*receiver.session, message)) {
+      continue;
+    }
+    if (receiver.session->is_history()) {
+      records::QueuedMessage kept;
+      add_body(published, kept);
+      needs_.histories.add(*receiver.session, std::move(kept), message.topic);
       continue;
     }
     if (!message.was_qos0) {

@@ -8,6 +8,7 @@
 
 #include "broker/shard/delivery/current_entry.h"
 #include "broker/shard/delivery/session_delivery.h"
+#include "broker/shard/history/histories.h"
 
 namespace godwit::shard {
 
@@ -32,6 +33,7 @@ class Copies {
     Sessions& sessions;
     Bodies& bodies;
     SessionDelivery& delivery;
+    Histories& histories;
   };
   explicit Copies(const Needs& needs) : needs_(needs) {}
 
@@ -46,6 +48,8 @@ class Copies {
                      const records::SubscriptionRecord& options);
 
  private:
+  // Gives the copy its body and size.
+  void add_body(Published& published, records::QueuedMessage& copy);
   // Counts a message of QoS 0 as taken or as dropped.
   [[nodiscard]] bool admits_qos0(DurableSession& session, std::uint64_t bytes);
 

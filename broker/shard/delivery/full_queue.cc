@@ -26,18 +26,25 @@ RouteChanged route_of_full(const DurableSession& group, bool add) {
 
 }  // namespace
 
-std::optional<RouteChanged> own_route_of(const DurableSession& session) {
+std::vector<RouteChanged> own_routes_of(const DurableSession& session) {
   const records::SessionRow& row = session.row;
+  std::vector<RouteChanged> routes;
   if (row.ended) {
-    return std::nullopt;
+    return routes;
   }
   if (is_of_group(row.client_id)) {
-    return row.is_full ? std::optional(route_of_full(session, true)) : std::nullopt;
+    if (row.is_full) {
+      routes.push_back(route_of_full(session, true));
+    }
+    return routes;
   }
-  if (row.part.is_whole() || row.part.index != 0) {
-    return std::nullopt;
+  if (!row.part.is_whole() && row.part.index == 0) {
+    routes.push_back({routing::connectors_with(row.part.count), row.client_id});
   }
-  return RouteChanged{routing::connectors_with(row.part.count), row.client_id, true};
+  if (session.is_history()) {
+    routes.push_back({routing::kHistories, std::string(routing::kHistoryRoute)});
+  }
+  return routes;
 }
 
 void choose_when_full(DurableSession& group, std::string_view filter, records::WhenFull choice,

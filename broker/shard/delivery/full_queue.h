@@ -3,8 +3,8 @@
 // they send it those (docs/internals/qos0-queues.md).
 #pragma once
 
-#include <optional>
 #include <string_view>
+#include <vector>
 
 #include "broker/shard/state/sessions.h"
 
@@ -42,9 +42,9 @@ void for_each_mark(const records::SessionRow& row, std::string_view filter, Visi
   }
 }
 
-// Returns the route that a session has now without any subscription: that of a full group, or that
-// by which the first part of a connector tells the number of parts.
-[[nodiscard]] std::optional<RouteChanged> own_route_of(const DurableSession& session);
+// Returns the routes that a session has now without any subscription: that of a full group, those
+// by which the first part of a connector tells the number of parts, and that it is a history.
+[[nodiscard]] std::vector<RouteChanged> own_routes_of(const DurableSession& session);
 
 // Sets what the full queue of a group does. `filter` is the shared subscription.
 void choose_when_full(DurableSession& group, std::string_view filter, records::WhenFull choice,

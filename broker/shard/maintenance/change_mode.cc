@@ -41,7 +41,7 @@ records::Entry new_lives_entry(Shard& shard) {
   records::Entry entry;
   for (const DurableSession* session : shard.sessions().connectors()) {
     for (const records::Subscribe::One& one : shard.sessions().subscriptions(*session)) {
-      if (one.filter.starts_with("$connector/life/")) {
+      if (one.filter.starts_with(mqtt::kLifeFilter)) {
         entry.commands.emplace_back(records::Unsubscribe{{session->number, session->row.epoch},
                                                          std::vector(1, one.filter)});
       }

@@ -61,7 +61,8 @@ std::uint32_t Directory::next(std::uint32_t from, std::uint32_t end,
       continue;
     }
     const DurableSession* one = sessions.by_slot_[from];
-    bound = one != nullptr ? static_cast<std::uint32_t>(one->queue.size()) : 0;
+    bound =
+        one != nullptr && !one->is_history() ? static_cast<std::uint32_t>(one->queue.size()) : 0;
     if (one != nullptr && bound >= sieve.queued_min &&
         (!sieve.has_shares || !one->shared.empty()) && (!sieve.is_connected || one->connected())) {
       break;
@@ -136,6 +137,15 @@ bool Directory::copy_queued(const DurableSession& session, records::QueueSequenc
     shard_.bodies_.trim();  // Otherwise a shard without entries would keep all that is read.
   }
   return true;
+}
+
+std::optional<session::MessageFacts> Directory::describe(std::string_view record,
+                                                         std::size_t payload_bytes_max) const {
+  return describe_record(shard_.reader_.rows(), as_bytes(record), {}, payload_bytes_max);
+}
+
+HistoryScan Directory::scan(const records::HistoryAsk& ask) {
+  return {{shard_.keys_, shard_.reader_, shard_.sessions_, shard_.bodies_}, ask, now_};
 }
 
 Result<Bytes> Directory::piece_of(const records::PayloadRef& ref, std::uint32_t piece) const {
@@ -260,9 +270,7 @@ session::SessionFacts Directory::facts() const {
 
 std::optional<session::WillFacts> Directory::will(std::size_t payload_bytes_max) const {
   const std::optional<records::WillRow>& armed = shown_->row.will;
-  auto message = armed ? describe_record(shard_.reader_.rows(), as_bytes(armed->will.message), {},
-                                         payload_bytes_max)
-                       : std::nullopt;
+  auto message = armed ? describe(armed->will.message, payload_bytes_max) : std::nullopt;
   if (!message) {
     return std::nullopt;
   }

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "broker/session/facts.h"
+#include "broker/shard/history/history_scan.h"
 #include "broker/shard/shard.h"
 
 namespace godwit::shard {
@@ -34,6 +35,10 @@ class Directory final : public session::SessionDirectory, private session::Sessi
   // Returns false if the store cannot be read.
   [[nodiscard]] bool copy_queued(const DurableSession& session, records::QueueSequence from,
                                  std::size_t count, std::vector<QueuedRecord>& to);
+  // Describes a message whose lifetime has not begun. Returns nothing if it cannot be read.
+  [[nodiscard]] std::optional<session::MessageFacts> describe(std::string_view record,
+                                                              std::size_t payload_bytes_max) const;
+  [[nodiscard]] HistoryScan scan(const records::HistoryAsk& ask);
   [[nodiscard]] Result<Bytes> piece_of(const records::PayloadRef& ref, std::uint32_t piece) const;
   // Returns the changes of rows that no reader of the store sees yet.
   [[nodiscard]] const StateWriter& unflushed() const { return shard_.writer_; }

@@ -61,6 +61,16 @@ class Splitter {
     return ShardId(static_cast<std::uint16_t>(hash % split_.count));
   }
 
+  // A delayed message waits in the shard of its topic. One that is published has no record left.
+  [[nodiscard]] ShardId place_of(const records::DueWillRow& will) const {
+    if (will.delayed == records::Delayed::kNo) {
+      return place_of(will.tenant, will.client_id);
+    }
+    BigEndianReader from(as_bytes(will.message));
+    const auto message = records::take_record(from);
+    return message ? place_of(will.tenant, message->topic.text()) : shard_;
+  }
+
   // Returns the home of the session that a row belongs to.
   [[nodiscard]] Home home_of(ByteView key) {
     const auto found = homes_.find(records::session_of(key));
@@ -96,8 +106,8 @@ class Splitter {
     });
     reader_.read_all(Table::kShard, keys_.due_wills(), &records::decode_due_will,
                      [&](ByteView key, const records::DueWillRow& will) {
-                       put(place_of(will.tenant, will.client_id), Table::kShard, key,
-                           records::encode(will), as_bytes(will.message));
+                       put(place_of(will), Table::kShard, key, records::encode(will),
+                           as_bytes(will.message));
                      });
   }
 

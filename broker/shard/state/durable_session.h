@@ -120,6 +120,11 @@ struct DurableSession {
   [[nodiscard]] bool is_connector() const {
     return row.is_counted && row.user_name == mqtt::kConnectorUser;
   }
+  [[nodiscard]] bool is_history() const { return row.history.keep_seconds != 0; }
+  // The sequences of a history have no gaps.
+  [[nodiscard]] std::uint64_t first_kept() const {
+    return row.next_sequence.value() - queue.size();
+  }
   // Returns whether the client's QoS 2 message with this id, or any, is still on its way.
   [[nodiscard]] bool has_under_way(mqtt::PacketId id = mqtt::kNoPacketId) const {
     const auto [first, end] = id == mqtt::kNoPacketId

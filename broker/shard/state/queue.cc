@@ -96,44 +96,40 @@ std::optional<std::vector<QueueRow>> Queue::peek_from(const QueueStore& store,
                                                       records::QueueSequence from,
                                                       std::size_t count) const {
   bool is_read = true;
-  const auto page_from = [&](records::QueueSequence first) {
-    QueuePage page;
-    store.reader.first(
-        Table::kQueue,
-        storage::with_prefix_from(store.keys.pages(store.session),
-                                  store.keys.page(store.session, first)),
-        [&](ByteView key, ByteView value) {
-          page = records::decode_page(value, records::sequence_of(key)).value_or(QueuePage());
-          is_read = is_read && !page.empty();
-        });
-    return page;
-  };
   std::vector<QueueRow> rows;
-  const auto take = [&](const auto& some) {
-    for (auto row = some.begin(); row != some.end() && rows.size() < count; ++row) {
-      if (row->sequence >= from) {
-        from = records::after(rows.emplace_back(*row).sequence);
+  const auto take = [&](auto first, auto end) {
+    for (; first != end && rows.size() < count; ++first) {
+      if ((*first).sequence >= from) {
+        from = records::after(rows.emplace_back(*first).sequence);
       }
     }
   };
-  take(reading_);
-  if (stored_ > 0) {
+  take(reading_.begin(), reading_.end());
+  if (stored_ > 0 && rows.size() < count) {
     from = std::max({from, head_.page, head().row});
     // A key has the first sequence of its page, and sequences may have gaps.
     const std::uint64_t back_max = from.value() - head_.page.value();
-    QueuePage page;
-    for (std::uint64_t back = kPageRowsMax;; back += std::min(back, back_max - back)) {
-      page = page_from(records::QueueSequence(from.value() - std::min(back, back_max)));
-      if (back >= back_max || (!page.empty() && page.front().sequence <= from)) {
-        break;
-      }
-    }
-    for (; !page.empty() && rows.size() < count;
-         page = page_from(records::after(page.back().sequence))) {
-      take(page);
+    bool has_begun = false;
+    for (std::uint64_t back = std::min<std::uint64_t>(kPageRowsMax, back_max); !has_begun;
+         back += std::min(back, back_max - back)) {
+      has_begun = back == back_max;
+      const Bytes first =
+          store.keys.page(store.session, records::QueueSequence(from.value() - back));
+      store.reader.read_while(
+          Table::kQueue, storage::with_prefix_from(store.keys.pages(store.session), first),
+          [&](ByteView key, ByteView value) {
+            has_begun = has_begun || records::sequence_of(key) <= from;
+            if (has_begun) {
+              auto page =
+                  records::decode_page(value, records::sequence_of(key)).value_or(QueuePage());
+              is_read = is_read && !page.empty();
+              take(std::make_move_iterator(page.begin()), std::make_move_iterator(page.end()));
+            }
+            return has_begun && is_read && rows.size() < count;
+          });
     }
   }
-  take(unwritten_);
+  take(std::ranges::lower_bound(unwritten_, from, {}, &QueueRow::sequence), unwritten_.end());
   return is_read && store.reader.error().empty() ? std::optional(std::move(rows)) : std::nullopt;
 }
 

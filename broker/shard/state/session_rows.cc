@@ -99,7 +99,7 @@ void Sessions::load(SessionNumber last) {
         session->stored = true;
         if (session->row.ended) {
           (session->row.dead_letters ? ended_with_letters_ : ended_).insert(session->number);
-        } else {
+        } else if (!session->is_history()) {
           queued_.messages += static_cast<std::int64_t>(session->queue.size());
           queued_.bytes += static_cast<std::int64_t>(session->row.queued_bytes);
         }

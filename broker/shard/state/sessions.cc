@@ -262,8 +262,10 @@ std::vector<SessionNumber> Sessions::owned_by(records::Attachment attachment,
 }
 
 void Sessions::end(DurableSession& session) {
-  queued_.messages -= static_cast<std::int64_t>(session.queue.size());
-  queued_.bytes -= static_cast<std::int64_t>(session.row.queued_bytes);
+  if (!session.is_history()) {
+    queued_.messages -= static_cast<std::int64_t>(session.queue.size());
+    queued_.bytes -= static_cast<std::int64_t>(session.row.queued_bytes);
+  }
   attach(session, {});
   session.row.ended = true;
   std::erase(connectors_, &session);

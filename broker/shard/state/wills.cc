@@ -1,5 +1,6 @@
 #include "broker/shard/state/wills.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "broker/records/rows/row_codec.h"
@@ -24,6 +25,19 @@ std::size_t letter_cost(const DueWillRow& will) {
          (will.message.empty() ? 0 : records::whole_size(as_bytes(will.message)));
 }
 
+bool is_delayed(const DueWillRow& will) { return will.delayed != records::Delayed::kNo; }
+bool is_of_client(const DueWillRow& will) {
+  return !is_delayed(will) && !records::is_dead_letter(will);
+}
+
+std::size_t delayed_cost(const DueWillRow& will) {
+  if (!is_delayed(will)) {
+    return 0;
+  }
+  return records::kDelayedListedBytes + will.client_id.size() + will.user_name.size() +
+         will.grant.encoded().size() + records::whole_size(as_bytes(will.message));
+}
+
 }  // namespace
 
 void Wills::save(WillNumber number, const DueWillRow& will) {
@@ -42,21 +56,30 @@ void Wills::insert(WillNumber number, DueWillRow will) {
     by_receipt_.emplace(*will.receipt_from, number);
   }
   if (will.places == 0) {
-    waiting_.emplace(will.due, number);
+    (is_delayed(will) ? delayed_ : waiting_).emplace(will.due, number);
   }
   letter_bytes_ += letter_cost(will);
-  if (!records::is_dead_letter(will)) {
+  delayed_use_.add({is_delayed(will) ? 1U : 0U, delayed_cost(will)});
+  if (is_of_client(will)) {
     by_session_.emplace(will.session, number);
     clients_.insert(client_of(will));
   }
   wills_.emplace(number, std::move(will));
 }
 
+void Wills::stop_waiting(WillNumber number, const DueWillRow& will) {
+  waiting_.erase({will.due, number});  // A restart puts a due will into `waiting_` again.
+  delayed_.erase({will.due, number});
+  delayed_due_.erase(number);
+}
+
 void Wills::forget(WillNumber number) {
   const auto found = wills_.find(number);
   bytes_ -= bytes_of(found->second);
   grants_.release(found->second.grant);
-  waiting_.erase({found->second.due, number});
+  stop_waiting(number, found->second);
+  delayed_use_.messages -= is_delayed(found->second) ? 1 : 0;
+  delayed_use_.bytes -= delayed_cost(found->second);
   by_receipt_.erase({found->second.receipt_from.value_or(ShardId()), number});
   letter_bytes_ -= letter_cost(found->second);
   if (by_session_.erase({found->second.session, number}) > 0) {
@@ -68,13 +91,37 @@ void Wills::forget(WillNumber number) {
 
 void Wills::add(WillNumber number, DueWillRow will) {
   if (const auto ref =
-          records::is_dead_letter(will) ? records::ref_in(as_bytes(will.message)) : std::nullopt) {
+          is_of_client(will) ? std::nullopt : records::ref_in(as_bytes(will.message))) {
     payloads_.add(Table::kShard, keys_.due_will(number), *ref);
   }
   if (!planted(Mutant::kWillNotWritten)) {
     writer_.put_new(Table::kShard, keys_.due_will(number), records::encode(will));
   }
   insert(number, std::move(will));
+}
+
+void Wills::delay(WillNumber number, records::MessageRecord message, ShardTime now) {
+  const auto delay = records::Delay::from(std::exchange(message.delay, {}));
+  if (std::exchange(message.was_qos0, false)) {
+    message.qos = mqtt::Qos::kAtMostOnce;
+  }
+  // The time of an entry is rounded down.
+  add(number, {.message = std::string(records::shared_record(message).view()),
+               .due = now + std::chrono::seconds(delay.seconds) + std::chrono::milliseconds(1),
+               .client_id = std::string(delay.client_id),
+               .user_name = std::string(delay.user_name),
+               .tenant = message.tenant,
+               .by_password = delay.by_password,
+               .grant = access::Grant::decode(delay.grant),
+               .delayed = delay.kind});
+}
+
+void Wills::cancel_delayed(WillNumber number, ShardTime now) {
+  if (const DueWillRow* will = find(number);
+      will != nullptr && is_delayed(*will) && will->due > now) {
+    payloads_.remove(Table::kShard, keys_.due_will(number));
+    forget(number);
+  }
 }
 
 std::vector<WillNumber> Wills::not_due(SessionNumber session, ShardTime now) const {
@@ -115,6 +162,11 @@ std::vector<WillDue> Wills::take_due(ShardTime now) {
     waiting_.erase(waiting_.begin());
     due.push_back({wills_.at(number).session, number});
   }
+  while (delayed_due_.size() < kDelayedDueMax && !delayed_.empty() &&
+         delayed_.begin()->first <= now) {
+    due.push_back({{}, delayed_.extract(delayed_.begin()).value().second});
+    delayed_due_.insert(due.back().will);
+  }
   return due;
 }
 
@@ -128,15 +180,17 @@ void Wills::published(WillNumber number, std::uint32_t places,
   DueWillRow& will = wills_.at(number);
   bytes_ -= will.message.size();
   letter_bytes_ -= letter_cost(will);
+  delayed_use_.bytes -= delayed_cost(will);
   std::string().swap(will.message);
   letter_bytes_ += letter_cost(will);
+  delayed_use_.bytes += delayed_cost(will);
+  stop_waiting(number, will);
   payloads_.remove(Table::kShard, keys_.due_will(number));
   will.places = places;
   will.receipt_from = receipt_from;
   if (receipt_from) {
     by_receipt_.emplace(*receipt_from, number);
   }
-  waiting_.erase({will.due, number});  // A restart puts a due will into `waiting_` again.
   save(number, will);
 }
 
@@ -175,13 +229,21 @@ const DueWillRow* Wills::find(WillNumber number) const {
 }
 
 std::optional<ShardTime> Wills::next_due() const {
-  return waiting_.empty() ? std::nullopt : std::optional(waiting_.begin()->first);
+  std::optional<ShardTime> next;
+  if (!waiting_.empty()) {
+    next = waiting_.begin()->first;
+  }
+  if (!delayed_.empty() && delayed_due_.size() < kDelayedDueMax) {
+    next = std::min(next.value_or(ShardTime::max()), delayed_.begin()->first);
+  }
+  return next;
 }
 
 std::vector<WillDue> Wills::due() const {
   std::vector<WillDue> due;
   for (const auto& [number, will] : wills_) {
-    if (will.places == 0 && !waiting_.contains({will.due, number})) {
+    if (will.places == 0 &&
+        !(is_delayed(will) ? delayed_ : waiting_).contains({will.due, number})) {
       due.push_back({will.session, number});
     }
   }
@@ -189,9 +251,13 @@ std::vector<WillDue> Wills::due() const {
 }
 
 void Wills::load() {
-  reader_.read_all(
-      Table::kShard, keys_.due_wills(), &records::decode_due_will,
-      [&](ByteView key, DueWillRow will) { insert(records::will_of(key), std::move(will)); });
+  reader_.read_all(Table::kShard, keys_.due_wills(), &records::decode_due_will,
+                   [&](ByteView key, DueWillRow will) {
+                     if (is_delayed(will) && planted(Mutant::kDelayedComesEarly)) {
+                       will.due = {};
+                     }
+                     insert(records::will_of(key), std::move(will));
+                   });
 }
 
 }  // namespace godwit::shard

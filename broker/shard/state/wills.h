@@ -1,7 +1,7 @@
 // Wills holds the wills of connections that have ended. A will waits until it is due, and then
 // until it is published (P-5). It is remembered until it has arrived at all destinations, so that
-// the next messages of its client cannot overtake it. Dead letters take the same way, but no
-// client waits for them.
+// the next messages of its client cannot overtake it. Dead letters and delayed messages take the
+// same way, but no client waits for them.
 //
 // The shard owns this object and uses it on the shard's thread.
 #pragma once
@@ -26,11 +26,19 @@ namespace godwit::shard {
 
 class Wills {
  public:
+  using ByTime = std::set<std::pair<records::ShardTime, records::WillNumber>>;
+  // So many delayed messages are due and not published at a time. The others wait for their turn.
+  static constexpr std::size_t kDelayedDueMax = 1'024;
+
   Wills(const records::Keys& keys, StateReader& reader, StateWriter& writer, PayloadUses& payloads)
       : keys_(keys), reader_(reader), writer_(writer), payloads_(payloads) {}
   void load();
 
   void add(records::WillNumber number, records::DueWillRow will);
+  // Keeps a message that has a Delay, which counts from `now`.
+  void delay(records::WillNumber number, records::MessageRecord message, records::ShardTime now);
+  // Removes a delayed message, unless it is due.
+  void cancel_delayed(records::WillNumber number, records::ShardTime now);
   // Cancels the session's wills that are not due yet, because the session was resumed or its next
   // connection has begun (MQTT-3.1.3-9).
   void cancel(records::SessionNumber session, records::ShardTime now);
@@ -66,11 +74,15 @@ class Wills {
   [[nodiscard]] std::size_t letter_bytes() const { return letter_bytes_; }
   // Returns the wills that are due and not published, for a new leader.
   [[nodiscard]] std::vector<WillDue> due() const;
-  // Visits the number and the row of each will that is not published yet, due or not.
+  // Returns the delayed messages whose turn has not come.
+  [[nodiscard]] const ByTime& delayed() const { return delayed_; }
+  // Counts the delayed messages that have not arrived. It is equal on all replicas.
+  [[nodiscard]] records::DelayedUse delayed_use() const { return delayed_use_; }
+  // Visits the number and the row of each will of a client that is not published yet, due or not.
   template <class Visit>
   void for_each_unpublished(Visit visit) const {
-    for (const auto& [number, will] : wills_) {
-      if (will.places == 0 && !records::is_dead_letter(will)) {
+    for (const auto& [session, number] : by_session_) {
+      if (const records::DueWillRow& will = wills_.at(number); will.places == 0) {
         visit(number, will);
       }
     }
@@ -90,6 +102,8 @@ class Wills {
                                                          records::ShardTime now) const;
   void insert(records::WillNumber number, records::DueWillRow will);
   void make_due(records::WillNumber number, records::ShardTime now);
+  // Ends the wait of a will that is published or removed.
+  void stop_waiting(records::WillNumber number, const records::DueWillRow& will);
   void forget(records::WillNumber number);
   [[nodiscard]] static std::size_t bytes_of(const records::DueWillRow& will);
 
@@ -105,7 +119,10 @@ class Wills {
   std::set<std::pair<records::SessionNumber, records::WillNumber>> by_session_;
   std::multiset<Client> clients_;
   std::set<std::pair<ShardId, records::WillNumber>> by_receipt_;
-  std::set<std::pair<records::ShardTime, records::WillNumber>> waiting_;  // Wills not due yet.
+  ByTime waiting_;  // Wills not due yet.
+  ByTime delayed_;
+  std::set<records::WillNumber> delayed_due_;  // These have had their turn, and are not published.
+  records::DelayedUse delayed_use_;
 };
 
 }  // namespace godwit::shard

@@ -32,6 +32,14 @@ class StateReader {
     }
   }
 
+  // Calls `visit(key, value)` with the rows of a range, as long as it returns true.
+  template <class Visit>
+  void read_while(storage::Table table, storage::KeyRange range, Visit visit) {
+    const auto cursor = reader_.scan(table, std::move(range));
+    for (auto row = next(*cursor); row && visit(row->key, row->value); row = next(*cursor)) {
+    }
+  }
+
   // Calls `visit(key, row)` with every row whose key begins with `prefix`, up to an error.
   template <class Value, class Visit>
   void read_all(storage::Table table, ByteView prefix,

@@ -18,7 +18,7 @@ namespace godwit::shard_server {
 namespace {
 
 std::string_view first_line_for(shard::Shard& shard) {
-  bool needs_level_4 = shard.needs_level_4();
+  bool needs_level_4 = shard.needs_level_4() || shard.wills().delayed_use().messages > 0;
   bool needs_level_3 = !shard.payloads().empty() || shard.lanes().has_slices_left() ||
                        shard.outboxes().has_ordered() || !shard.lanes().enrolled().empty() ||
                        shard.wills().letter_bytes() > 0 || shard.wills().has_grants() ||

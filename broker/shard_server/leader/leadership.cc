@@ -83,7 +83,8 @@ void Leadership::open(Request request, NodeId asker, bool has_lease, Answers& an
   auto& command = std::get<records::Open>(request.command);
   // A replica might drop the grant, and so widen the rights, or give a part all topics.
   if ((!command.login.grant.empty() && !needs_.identity.may_store(Feature::kGrants)) ||
-      (!command.choices.part.is_whole() && !needs_.identity.may_store(Feature::kParts))) {
+      (!command.choices.part.is_whole() && !needs_.identity.may_store(Feature::kParts)) ||
+      (command.choices.keep_seconds != 0 && !needs_.identity.may_store(Feature::kHistories))) {
     answers.tell(request.from, Refused{request.token, Refusal::kUnavailable}, asker);
     return;
   }

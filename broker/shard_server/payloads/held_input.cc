@@ -30,6 +30,8 @@ PayloadRefs refs_in_batch(const records::PeerBatch& peer_batch) {
     } else if (const auto* found = std::get_if<records::RetainedFound>(&one.answer);
                found != nullptr && !found->record.empty()) {
       ref = records::ref_in(as_bytes(found->record));
+    } else if (const auto* slice = std::get_if<records::HistorySlice>(&one.answer)) {
+      ref = records::ref_in(as_bytes(slice->record));
     }
     if (ref && (refs.empty() || refs.back() != *ref)) {
       refs.push_back(*ref);

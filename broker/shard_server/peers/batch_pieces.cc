@@ -24,6 +24,9 @@ struct AnswerBytes {
   std::size_t operator()(const records::RetainedFound& found) const {
     return found.record.empty() ? 0 : records::whole_size(as_bytes(found.record));
   }
+  std::size_t operator()(const records::HistorySlice& slice) const {
+    return slice.messages.size() + records::whole_size(as_bytes(slice.record));
+  }
   template <class Other>
   std::size_t operator()(const Other& /*small*/) const {
     return 0;

@@ -26,8 +26,8 @@ void for_each_route_of(shard::Shard& shard, const std::function<void(const Route
         visit_filter(session, one);
       }
     }
-    if (auto own = shard::own_route_of(session)) {
-      visit({shard.id(), own->tenant, std::move(own->filter), true});
+    for (shard::RouteChanged& own : shard::own_routes_of(session)) {
+      visit({shard.id(), own.tenant, std::move(own.filter), true});
     }
   });
 }

@@ -77,6 +77,11 @@ class KnownShard {
     return follows_outline() ? outline_.witnesses()
                              : replica_->shard().lanes().witnesses_for(identity_.node);
   }
+  // Without a replica the figures are those of the last lease.
+  [[nodiscard]] records::DelayedUse delayed_use() const {
+    return follows_outline() ? delayed_ : replica_->shard().wills().delayed_use();
+  }
+  void hear(records::DelayedUse delayed) { delayed_ = delayed; }
 
  private:
   const ShardId id_;
@@ -85,6 +90,7 @@ class KnownShard {
   ShardReplica* replica_;
   Outline outline_;
   raft::LogIndex followed_at_ = applied();
+  records::DelayedUse delayed_;
 };
 
 // The table of all shards. A shard is busy once it is handed out for a change.

@@ -80,6 +80,8 @@ ShardServer::ShardServer(const ServerPorts& ports, const ServerIdentity& identit
       cutoffs_(shards_, peers_.sessions(), leases_, members_),
       full_shards_(shards_, peers_, leases_.held(), members_, ports.metrics),
       values_({shards_, peers_, storage_, router_, members_}, ports.metrics),
+      histories_({shards_, peers_, storage_, router_, barriers_}, ports.metrics),
+      delayed_(shards_, router_, ports.metrics),
       batches_({shards_, peers_, router_, lanes_, performer_, proposer_, leases_, barriers_,
                 outlines_, witnesses_, groups_, drains_}),
       applier_({shards_, storage_.sources(), leases_, outlines_, router_, performer_, probe_}),
@@ -165,6 +167,9 @@ void ShardServer::take(records::ShardMail& mail) {
   for (records::RetainedAsk& ask : mail.retained_asks) {
     values_.ask(std::move(ask));
   }
+  for (records::HistoryAsk& ask : mail.history_asks) {
+    histories_.ask(std::move(ask));
+  }
   mail.clear();
 }
 
@@ -223,11 +228,15 @@ void ShardServer::receive(NodeId from, replica::Frame frame) {
 void ShardServer::receive(NodeId from, records::PeerBatch peer_batch) {
   cutoffs_.hear(peer_batch);
   const bool is_current = peers_.sessions().is_current(from, peer_batch);
-  for (const records::RetainedAsk& ask : peer_batch.retained_asks) {
-    if (is_current) {
-      values_.hear(from, ask);  // An ask depends on no order.
+  if (is_current) {  // An ask depends on no order.
+    for (const records::RetainedAsk& ask : peer_batch.retained_asks) {
+      values_.hear(from, ask);
+    }
+    for (const records::HistoryAsk& ask : peer_batch.history_asks) {
+      histories_.hear(from, ask);
     }
   }
+  has_heard_leases_ = has_heard_leases_ || !peer_batch.leases.empty();
   if (peer_batch.note) {
     storage_.payloads().hear(from, *peer_batch.note, shards_.now());
   } else if (!storage_.payloads().held().holds(from, peer_batch, shards_.now())) {
@@ -322,6 +331,9 @@ void ShardServer::end_turn() {
   if (barriers_.has_readers()) {
     barriers_.answer_readers();
   }
+  if (histories_.has_work()) {
+    histories_.advance(shards_.now());
+  }
   if (drains_.has_work()) {
     drains_.advance(shards_.now());
   }
@@ -341,7 +353,11 @@ void ShardServer::end_turn() {
   }
   storage_.give_fetched();
   storage_.sweep_payloads(begun_);
-  if (events_.take_changed()) {
+  const bool has_changed = events_.take_changed();
+  if (std::exchange(has_heard_leases_, false) || has_changed) {
+    delayed_.look();
+  }
+  if (has_changed) {
     const Holdings holdings = shards_.holdings();
     probe_.holds(holdings);
     proposer_.set_has_room(static_cast<std::size_t>(holdings.session_bytes) <
@@ -390,7 +406,7 @@ Instant ShardServer::next_deadline() const {
   return std::min({leases_.next_deadline(), shards_.driver().next_deadline(),
                    proposer_.next_deadline(), peers_.sessions().next_deadline(),
                    barriers_.next_deadline(), members_.next_deadline(), storage_.next_deadline(),
-                   groups_.next_deadline(), drains_.next_deadline()});
+                   groups_.next_deadline(), drains_.next_deadline(), histories_.next_deadline()});
 }
 
 // --- start and stop ------------------------------------------------------------------------------

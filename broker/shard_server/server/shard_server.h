@@ -17,9 +17,11 @@
 #include "broker/shard_server/server/apply/workers.h"
 #include "broker/shard_server/server/batch_exchange.h"
 #include "broker/shard_server/server/leader_balancer.h"
+#include "broker/shard_server/server/leases/delayed_count.h"
 #include "broker/shard_server/server/membership_driver.h"
 #include "broker/shard_server/server/routes/cutoff_exchange.h"
 #include "broker/shard_server/server/routes/full_shards.h"
+#include "broker/shard_server/server/routes/history_reads.h"
 #include "broker/shard_server/server/routes/stored_values.h"
 #include "broker/shard_server/server/storage/shard_storage.h"
 
@@ -135,6 +137,7 @@ class ShardServer {
   Instant last_turn_ = Instant::min();
   Instant begun_;                 // The start of the present turn.
   std::uint32_t told_level_ = 0;  // The fronts know the features of this level.
+  bool has_heard_leases_ = true;  // The count of delayed messages may be out of date.
   RaftEvents events_;
   // Each of these uses only those above it.
   Probe probe_;
@@ -157,6 +160,8 @@ class ShardServer {
   CutoffExchange cutoffs_;
   FullShards full_shards_;
   StoredValues values_;
+  HistoryReads histories_;
+  DelayedCount delayed_;
   BatchExchange batches_;
   Applier applier_;
   Workers workers_;

@@ -15,7 +15,7 @@ namespace godwit::admin {
 GODWIT_FIELDS(connector::Status, name, kind, source, definition, is_owner, state, is_subscribed,
               last_error, last_error_milliseconds, taken, delivered, waiting, dead, missing,
               waiting_bytes, oldest_age_seconds, received, filtered, missing_qos0, lag, first_id,
-              first_topic, parts);
+              first_topic, parts, kept, kept_bytes, kept_seconds);
 
 struct ConnectorsQuestion {
   using Reply = std::vector<connector::Status>;

@@ -164,6 +164,46 @@ struct SubscribersQuestion {
 };
 GODWIT_FIELDS(SubscribersQuestion, topic, group, selection, filter_search, rest);
 
+struct DelayedFacts {
+  std::uint64_t number = 0;
+  std::uint64_t due_milliseconds = 0;
+  std::string client_id;
+  std::string user;
+  session::MessageFacts message;
+};
+GODWIT_FIELDS(DelayedFacts, number, due_milliseconds, client_id, user, message);
+
+struct DelayedPart {
+  std::vector<DelayedFacts> items;
+  // The first message that was not looked at has these; both are 0 if there is none.
+  std::uint64_t next_due_milliseconds = 0;
+  std::uint64_t next_number = 0;
+};
+GODWIT_FIELDS(DelayedPart, items, next_due_milliseconds, next_number);
+
+// Asks for the delayed messages from this one on, in the order in which they are due.
+struct DelayedQuestion {
+  using Reply = DelayedPart;
+  std::uint64_t due_milliseconds = 0;
+  std::uint64_t number = 0;
+  std::string filter;
+  std::uint32_t limit = 0;
+  std::uint32_t payload_bytes_max = 0;
+};
+GODWIT_FIELDS(DelayedQuestion, due_milliseconds, number, filter, limit, payload_bytes_max);
+
+struct DueFacts {
+  std::optional<std::uint64_t> due_milliseconds;  // It is empty unless such a message waits.
+  std::uint64_t time_milliseconds = 0;            // That of the last entry of the shard.
+};
+GODWIT_FIELDS(DueFacts, due_milliseconds, time_milliseconds);
+
+struct DueQuestion {
+  using Reply = DueFacts;
+  std::uint64_t number = 0;
+};
+GODWIT_FIELDS(DueQuestion, number);
+
 // --- whole shards --------------------------------------------------------------------------------
 
 struct GroupFacts {

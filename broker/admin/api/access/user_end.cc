@@ -5,7 +5,7 @@
 #include <set>
 #include <utility>
 
-#include "broker/admin/api/shard_reader.h"
+#include "broker/admin/api/cluster/shard_reader.h"
 
 namespace godwit::admin {
 namespace {

@@ -84,7 +84,7 @@ Outcome<void> check_user_batch(const Call& call, const ImportedUsers& batch) {
   }
   if (*objection &&
       ((*objection)->reason == "disk_full" || (*objection)->reason == "memory_budget")) {
-    return problem(kRefused, std::string((*objection)->sentence));
+    return problem(kRefused, (*objection)->sentence);
   }
   return check_room(call, kUserRecord, batch.records);
 }

@@ -6,7 +6,7 @@
 #include <numeric>
 
 #include "base/encoding/split.h"
-#include "broker/admin/api/shard_reader.h"
+#include "broker/admin/api/cluster/shard_reader.h"
 
 namespace godwit::admin {
 

@@ -260,6 +260,9 @@ Outcome<Done> set_connector(const Call& call) {
 
 Outcome<Done> pause_connector(const Call& call) {
   auto seen = find_defined_connector(call);
+  if (seen && seen->status.kind == "history") {
+    return problem(kRefused, "A history sends nothing, so it has no pause.");
+  }
   seen = seen ? change_pause(call, true) : seen;
   if (!seen) {
     return fail(seen.error());

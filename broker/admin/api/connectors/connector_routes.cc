@@ -16,7 +16,7 @@ struct ConnectorFacts : connector::Status {
 GODWIT_FIELDS(ConnectorFacts, name, kind, source, owner, state, is_subscribed, last_error,
               last_error_milliseconds, taken, delivered, filtered, waiting, dead, missing,
               missing_qos0, waiting_bytes, oldest_age_seconds, first_id, first_topic, received, lag,
-              parts);
+              parts, kept, kept_bytes, kept_seconds);
 
 struct ConnectorPart {
   std::string name;
@@ -74,6 +74,9 @@ ConnectorDetails describe_connector(const Call& call, ShardReader& shards, const
     part.state = "unowned";
     if (const auto stored = stored_connector(call, shards, part.client_id); !stored) {
       facts.last_error = "The backlog is unknown. " + stored.error().detail;
+    } else if (*stored && facts.kind == "history") {
+      facts.kept += (*stored)->queue.messages;
+      facts.kept_bytes += (*stored)->queue.bytes;
     } else if (*stored) {
       const session::QueueFacts& queue = (*stored)->queue;
       part.waiting = queue.messages + queue.in_flight;
@@ -91,6 +94,14 @@ Outcome<Page<ConnectorFacts>> list_connectors(const Call& call) {
   ShardReader shards(call);
   for (const auto& [name, seen] : survey.connectors) {
     page.items.push_back(describe_connector(call, shards, seen));
+  }
+  return page;
+}
+
+Outcome<Page<ConnectorFacts>> list_histories(const Call& call) {
+  auto page = list_connectors(call);
+  if (page) {
+    std::erase_if(page->items, [](const ConnectorFacts& one) { return one.kind != "history"; });
   }
   return page;
 }
@@ -241,6 +252,26 @@ std::vector<Route> connector_message_routes(const Parameter& name) {
   };
 }
 
+std::vector<Route> lists() {
+  return {
+      {.method = "GET",
+       .path = "connectors",
+       .command = "connectors list",
+       .summary = "List the connectors with owner, state, backlog and last error",
+       .columns =
+           "name kind source owner state delivered waiting dead oldest_age_seconds last_error",
+       .handler = &kHandler<list_connectors>,
+       .reads_replicas = false},
+      {.method = "GET",
+       .path = "histories",
+       .command = "histories list",
+       .summary = "List the connectors of the kind history, with what they keep",
+       .columns = "name source state parts kept kept_bytes kept_seconds last_error",
+       .handler = &kHandler<list_histories>,
+       .reads_replicas = false},
+  };
+}
+
 }  // namespace
 
 std::vector<Route> connector_routes() {
@@ -254,14 +285,6 @@ std::vector<Route> connector_routes() {
                                .is_private = true,
                                .max = std::uint64_t{64} << 10U};
   const std::vector<Route> own = {
-      {.method = "GET",
-       .path = "connectors",
-       .command = "connectors list",
-       .summary = "List the connectors with owner, state, backlog and last error",
-       .columns =
-           "name kind source owner state delivered waiting dead oldest_age_seconds last_error",
-       .handler = &kHandler<list_connectors>,
-       .reads_replicas = false},
       {.method = "GET",
        .path = "connectors/{name}",
        .command = "connectors show",
@@ -306,7 +329,7 @@ std::vector<Route> connector_routes() {
        .handler = &kHandler<test_connector>,
        .reads_replicas = false},
   };
-  return joined({own, connector_message_routes(kName)});
+  return joined({lists(), own, connector_message_routes(kName)});
 }
 
 }  // namespace godwit::admin

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "broker/admin/api/cluster/shard_reader.h"
 #include "broker/admin/api/connectors/requeues.h"
-#include "broker/admin/api/shard_reader.h"
 #include "broker/mqtt/text/connector_names.h"
 
 namespace godwit::admin {

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/admin/api/shard_reader.h"
+#include "broker/admin/api/cluster/shard_reader.h"
 
 namespace godwit::admin {
 

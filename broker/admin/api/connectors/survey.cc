@@ -106,9 +106,8 @@ std::string session_of_connector(const std::string& name) {
 }
 
 std::string session_of_part(const Call& call, const std::string& name, std::uint8_t index) {
-  return session_of_connector(name) +
-         connector::suffix_of_part(name, index,
-                                   [&](std::string_view id) { return call.visits().hash_of(id); });
+  return mqtt::id_of_part(session_of_connector(name), index,
+                          [&](std::string_view id) { return call.visits().hash_of(id); });
 }
 
 Outcome<std::optional<session::SessionFacts>> stored_connector(const Call& call,

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "broker/admin/api/call.h"
-#include "broker/admin/api/shard_reader.h"
+#include "broker/admin/api/cluster/shard_reader.h"
 
 namespace godwit::admin {
 

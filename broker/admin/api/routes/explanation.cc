@@ -59,7 +59,7 @@ std::string hint_at_queue(const Situation& situation) {
 std::optional<Explanation> explain_publish(const Situation& situation) {
   if (situation.objection) {
     return Explanation{"refused", std::string(situation.objection->reason),
-                       std::string(situation.objection->sentence)};
+                       situation.objection->sentence};
   }
   if (situation.publisher_denied_by) {
     const char* caveat =

@@ -3,7 +3,7 @@
 #include <map>
 
 #include "broker/admin/agent/scans.h"
-#include "broker/admin/api/shard_reader.h"
+#include "broker/admin/api/cluster/shard_reader.h"
 
 namespace godwit::admin {
 

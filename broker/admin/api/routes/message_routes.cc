@@ -31,8 +31,7 @@ Outcome<Done> publish_one(const Call& call) {
   const auto objection = objection_to(
       call, {mqtt::TopicName::from_checked(one.topic), one.qos, one.retain, one.payload.size()});
   if (!objection || *objection) {
-    return objection ? problem(kRefused, std::string((*objection)->sentence))
-                     : fail(objection.error());
+    return objection ? problem(kRefused, (*objection)->sentence) : fail(objection.error());
   }
   Done done{one.qos == mqtt::Qos::kAtMostOnce ? "The message is published at QoS 0."
                                               : "The message is published and acknowledged."};

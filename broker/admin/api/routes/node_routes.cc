@@ -3,8 +3,8 @@
 #include "base/encoding/edge_ids.h"
 #include "broker/admin/api/call.h"
 #include "broker/admin/api/cluster/level_rise.h"
+#include "broker/admin/api/cluster/shard_reader.h"
 #include "broker/admin/api/masked_options.h"
-#include "broker/admin/api/shard_reader.h"
 #include "broker/admin/cluster_page.h"
 
 namespace godwit::admin {

@@ -10,7 +10,7 @@ Outcome<std::optional<front::Objection>> objection_to(
   const ThreadIndex home = call.visits().home_of(outline.topic.text());
   std::optional<front::Objection> objection;
   const auto visited = call.visits().front(home, [&](front::Front& front, front::Turn& turn) {
-    objection = front.operator_publishes(turn).objection(outline);
+    objection = front.operator_messages(turn).publishes.objection(outline);
   });
   return after(visited, objection);
 }
@@ -38,7 +38,7 @@ Outcome<void> publish_all(const Call& call, TenantId tenant, const std::vector<P
       packet.packet_id = mqtt::PacketId(one.qos == mqtt::Qos::kAtMostOnce ? 0 : 1);
       packet.retain = one.retain;
       packet.message_expiry_interval = one.expiry_seconds;
-      front.operator_publishes(turn).publish(tenant, packet, report);
+      front.operator_messages(turn).publishes.publish(tenant, packet, report);
     }
   };
   // One front takes all, so that an operator's messages keep their order.

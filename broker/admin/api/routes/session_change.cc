@@ -6,8 +6,8 @@
 #include <array>
 
 #include "base/encoding/siphash.h"
+#include "broker/admin/api/cluster/shard_reader.h"
 #include "broker/admin/api/routes/lookup.h"
-#include "broker/admin/api/shard_reader.h"
 
 namespace godwit::admin {
 

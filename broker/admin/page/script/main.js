@@ -19,6 +19,7 @@ const kViews = [
   {title: 'Overview', names: [''], make: overview_view},
   {title: 'Clients', names: Object.keys(kLists), make: list_view},
   {title: 'Retained', names: ['retained'], make: retained_view},
+  tabbed('History', {history: kPastTab, delayed: kDelayedTab}),
   tabbed('Access', {users: kUsersTab, rules: kRulesTab, bans: kBansTab, flapping: kFlappingTab}),
   {title: 'Connectors', names: ['connectors'], make: connectors_view},
   tabbed('System', {nodes: kNodesTab, shards: kShardsTab, listeners: kListenersTab,

@@ -42,7 +42,7 @@ interface Sample extends Api.Amounts {
   rates: Record<string, number> | null;
   stages: Map<string, number[]>;
 }
-interface Series { name: string; value: (sample: Sample) => number | null | undefined }
+interface Series<T = Sample> { name: string; value: (sample: T) => number | null | undefined }
 /** Fits a scale to the values of a plot. The marks are evenly spaced, and the height is 0 to 1. */
 type Axis = (values: number[]) =>
   { format: (value: number) => string; marks: number[]; height_of: (value: number) => number };
@@ -170,7 +170,14 @@ declare namespace Api {
     waiting: number; dead: number; missing: number; waiting_bytes: number;
     oldest_age_seconds: number; received: number; filtered: number; missing_qos0: number;
     lag: number; first_id: string; first_topic: string; parts: number;
+    kept: number; kept_bytes: number; kept_seconds: number;
   }
+  interface PastMessage { time: string; position: string; message: Message }
+  interface Bucket { time_milliseconds: number; count: number; min: number; mean: number; max: number }
+  interface PastPlot {
+    buckets: Bucket[]; bucket_milliseconds: number; without_number: number; is_complete: boolean;
+  }
+  interface Delayed { id: string; due: string; client_id: string; user: string; message: Message }
   interface Tried {
     outcome: string; error: string; topic: string; payload: string;
     columns: {name: string; value: string | null}[];

@@ -10,7 +10,7 @@
 
 #include "base/encoding/hex.h"
 #include "broker/cli/pub_sub/output/json.h"
-#include "broker/client/message_json.h"
+#include "broker/client/messages/message_json.h"
 
 namespace godwit::cli {
 namespace {

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "broker/client/message_json.h"
+#include "broker/client/messages/message_json.h"
 
 namespace godwit::cli {
 namespace {

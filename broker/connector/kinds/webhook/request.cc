@@ -7,7 +7,7 @@
 #include "base/check.h"
 #include "base/encoding/base64.h"
 #include "base/encoding/hex.h"
-#include "broker/client/message_json.h"
+#include "broker/client/messages/message_json.h"
 #include "broker/connector/field.h"
 
 namespace godwit::webhook {

@@ -8,6 +8,7 @@
 #include "base/encoding/percent.h"
 #include "broker/gateway/http/caller.h"
 #include "broker/gateway/http/clients/event_stream.h"
+#include "broker/gateway/http/clients/history_reader.h"
 #include "broker/gateway/http/clients/publisher.h"
 #include "broker/gateway/http/clients/queue_reader.h"
 #include "broker/gateway/http/clients/value_reader.h"
@@ -121,7 +122,9 @@ Result<Responder*, Problem> new_client(const Call& call, const gateway::Caller& 
     case Call::kRead:
       return log_in<ValueReader>(caller, std::move(settings), context);
     case Call::kListen:
-      return log_in<EventStream>(caller, std::move(settings), context);
+    case Call::kHistory:
+      return call.history.empty() ? log_in<EventStream>(caller, std::move(settings), context)
+                                  : log_in<HistoryReader>(caller, std::move(settings), context);
     case Call::kFetch:
       name_session(settings, caller, call.name);
       keep_session(settings, call.session_expiry_seconds);

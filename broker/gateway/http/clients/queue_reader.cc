@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "base/encoding/siphash.h"
-#include "broker/client/message_json.h"
+#include "broker/client/messages/message_json.h"
 
 namespace godwit::door {
 

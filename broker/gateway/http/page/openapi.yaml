@@ -113,9 +113,22 @@ paths:
       summary: Receive retained and live messages as server-sent events
       description: >-
         A stream is a clean session. Its ids count from 1 and Last-Event-ID is ignored, so messages
-        between two streams are missed.
+        between two streams are missed. With `history` the stream has the old messages and then the
+        new ones, its ids are positions, Last-Event-ID replaces `start`, and an event `live` comes
+        when the old messages are through.
       parameters:
-        - $ref: '#/components/parameters/filter'
+        - name: filter
+          in: query
+          description: >-
+            Topic filters, at least one unless `history` is given, and then at most one. Readers of
+            `$share/GROUP/FILTER` share its messages.
+          schema: {type: array, minItems: 1, maxItems: 64, items: {type: string, minLength: 1}}
+          example: ['home/#']
+        - name: history
+          in: query
+          description: The name of a history to read.
+          schema: {type: string}
+        - $ref: '#/components/parameters/start'
         - name: qos
           in: query
           description: The QoS of the subscriptions.
@@ -137,8 +150,49 @@ paths:
         '400': {$ref: '#/components/responses/BadRequest'}
         '401': {$ref: '#/components/responses/Unauthenticated'}
         '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NoHistory'}
+        '410': {$ref: '#/components/responses/StartGone'}
         '429': {$ref: '#/components/responses/QuotaExceeded'}
         '501': {$ref: '#/components/responses/NotOffered'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+        default: {$ref: '#/components/responses/Other'}
+
+  /v1/history/{name}:
+    parameters:
+      - name: name
+        in: path
+        required: true
+        description: The name of the history.
+        schema: {type: string, pattern: '^[A-Za-z0-9_~-]{1,64}$'}
+    get:
+      operationId: history
+      summary: Read a page of past messages
+      parameters:
+        - name: filter
+          in: query
+          description: Only the messages of these topics.
+          schema: {type: string, default: '#'}
+        - $ref: '#/components/parameters/start'
+        - name: until
+          in: query
+          description: Only the messages before this age or time.
+          schema: {type: string}
+        - name: max
+          in: query
+          description: The most messages in the page.
+          schema: {type: integer, minimum: 0, maximum: 256, default: 100}
+      responses:
+        '200':
+          description: The messages from the start on, oldest first.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/HistoryPage'}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '401': {$ref: '#/components/responses/Unauthenticated'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NoHistory'}
+        '410': {$ref: '#/components/responses/StartGone'}
+        '429': {$ref: '#/components/responses/QuotaExceeded'}
         '503': {$ref: '#/components/responses/Unavailable'}
         default: {$ref: '#/components/responses/Other'}
 
@@ -236,6 +290,13 @@ components:
     certificate: {type: mutualTLS, description: It needs `listener.https.identity`.}
 
   parameters:
+    start:
+      name: start
+      in: query
+      description: >-
+        Where the history is read from: `first`, `now`, `last-100`, an age such as `-2h`, a time such
+        as `2027-01-31T22:00:00Z`, milliseconds since 1970, or a position.
+      schema: {type: string, default: first}
     qos:
       name: qos
       in: query
@@ -308,6 +369,16 @@ components:
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Problem'}
+    NoHistory:
+      description: There is no history of this name (`no_history`).
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/Problem'}
+    StartGone:
+      description: The start is trimmed, or is a position from before a restore (`start_gone`).
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/Problem'}
     QueueInUse:
       description: A newer request has taken the queue over (`queue_in_use`).
       content:
@@ -373,6 +444,15 @@ components:
           type: array
           description: Pairs of name and value, in their order.
           items: {type: array, minItems: 2, maxItems: 2, items: {type: string}}
+        time_milliseconds: {type: integer, format: int64, description: A history has got it then.}
+        position: {type: string, description: The start behind this message of a history.}
+    HistoryPage:
+      type: object
+      required: [messages, next, more]
+      properties:
+        messages: {type: array, maxItems: 256, items: {$ref: '#/components/schemas/Message'}}
+        next: {type: string, description: The `start` of the next page, also for later messages.}
+        more: {type: boolean, description: The page has ended before the history or `until`.}
     Batch:
       type: object
       required: [created, acknowledged, ack, messages]
@@ -390,7 +470,7 @@ components:
           enum: [bad_request, unauthenticated, forbidden, foreign_origin, no_route, no_value,
                  wrong_method, too_slow, queue_in_use, false_condition, too_large, unknown_encoding,
                  unknown_expectation, quota_exceeded, head_too_large, not_offered,
-                 unavailable, unconfirmed, wrong_version]
+                 unavailable, unconfirmed, wrong_version, no_history, start_gone]
         message: {type: string, description: An explanation for people. Its wording may change.}
         type: {type: string, description: This and the following members are those of RFC 9457.}
         title: {type: string}

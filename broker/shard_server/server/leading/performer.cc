@@ -140,7 +140,7 @@ struct Performer::Handlers {
       performer.router_.to_fronts().tell(
           LaneExchange::kRouter,
           WillToMatch{local.id, due.session, due.will, will->client_id, will->user_name,
-                      will->message, will->by_password, will->grant, flow == kDrop});
+                      will->message, will->by_password, will->grant, flow == kDrop, will->delayed});
     }
   }
   void operator()(const shard::ConnectionLost& lost) const {

@@ -133,9 +133,9 @@ void LeaseExchange::renew(LocalShard& local, NodeId node, const LeaseRequest& re
   peers_.sessions().to(node).renew_by(is_routine ? request.received + held_.interval() : now);
   leadership.granted_leases().allow(node, now, routes);
   leadership.feeds().promise(node, local.replica->applied());
-  peers_.sessions().to(node).leases.push_back({local.id, request.number,
-                                               routes ? local.replica->applied().value() : 0,
-                                               leadership.processes().attachment_of(node)});
+  peers_.sessions().to(node).leases.push_back(
+      {local.id, request.number, routes ? local.replica->applied().value() : 0,
+       leadership.processes().attachment_of(node), local.replica->shard().wills().delayed_use()});
 }
 
 // A node that is still being filled could not use the lease, and yet each SUBSCRIBE would have to
@@ -329,6 +329,7 @@ void LeaseExchange::hear(NodeId from, const records::Lease& lease) {
   if (known == nullptr) {
     return;
   }
+  known->hear(lease.delayed);
   held_.renewed(from, lease, shards_.now());
   if (held_.may_own(lease.shard, shards_.now())) {
     known->client().set_down(false, router_.to_fronts());

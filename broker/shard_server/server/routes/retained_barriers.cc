@@ -196,13 +196,24 @@ void RetainedBarriers::read_index(const records::ReadQuery& query, NodeId asker)
   }
 }
 
+void RetainedBarriers::confirm(ShardId shard, std::function<void()> then) {
+  const raft::ReadToken token(++last_read_);
+  if (shards_.find(shard) != nullptr && shards_.driver().read(group_of(shard), token)) {
+    queries_.emplace(token, Query{{}, {}, std::move(then)});
+  }
+}
+
 void RetainedBarriers::read_ready(ShardId shard, raft::ReadToken token) {
   const auto query = queries_.extract(token);
   if (query.empty()) {
     return;
   }
   using Behind = records::ReadQuery::Behind;
-  const auto& [node, asked] = query.mapped();
+  const auto& [node, asked, then] = query.mapped();
+  if (then) {
+    then();
+    return;
+  }
   if (asked.reader) {
     topic_reads_.hold(node, asked);
     return;

@@ -10,6 +10,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <vector>
 
@@ -53,6 +54,8 @@ class RetainedBarriers {
 
   // Starts a Raft read (ReadIndex), if the shard is led here.
   void read_index(const records::ReadQuery& query, NodeId asker);
+  // Calls `then` once a quorum has confirmed that the shard is led here, and otherwise never.
+  void confirm(ShardId shard, std::function<void()> then);
   void read_ready(ShardId shard, raft::ReadToken token);
   // A lost read needs no reply, because the node that asked repeats its query.
   void read_lost(raft::ReadToken token) { queries_.erase(token); }
@@ -61,6 +64,7 @@ class RetainedBarriers {
   struct Query {
     NodeId node;
     records::ReadQuery asked;
+    std::function<void()> then = nullptr;  // If it is set, nobody gets a reply.
   };
   // Identifies a message in transit from one shard to another.
   struct Promised {

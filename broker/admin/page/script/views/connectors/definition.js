@@ -13,6 +13,7 @@ const kConnectorDrafts = {
   rabbitmq: {url: 'amqps://godwit@rabbitmq.example', password_file: 'rabbitmq.secret',
     exchange: 'amq.topic'},
   local: {select: "select 'alarms/' || level2 as topic from message where payload ->> 'temp' > 30"},
+  history: {keep_seconds: 604800},
 };
 
 /** @type {(name: string, after?: string) => string} */
@@ -37,16 +38,17 @@ function store_definition(name, text) {
   return api('PUT', connector_path(name), {options});
 }
 
-const define_button = () => dialog_button('Add connector', 'all', {
+const define_button = (first_kind = 'webhook') => dialog_button(
+  first_kind === 'history' ? 'Add history' : 'Add connector', 'all', {
   text: ['The options are those of ', code('[[connector]]'), '. They may name only hosts in ',
     code('connectors.hosts'), ' and files in ', code('connectors.files_folder'), '.'],
   verb: 'Save',
   fields: () => {
-    const draft = (kind = 'webhook') =>
+    const draft = (kind = first_kind) =>
       options_area({kind, ...kConnectorDrafts[kind], out: ['telemetry/#']});
     const area = el('div', {}, draft());
     return [field('Name', 'name', '', {required: true}),
-      furnish(menu('Begin with an example of', 'kind', Object.keys(kConnectorDrafts)),
+      furnish(menu('Begin with an example of', 'kind', Object.keys(kConnectorDrafts), first_kind),
         {onchange: ({target}) => area.replaceChildren(draft(target.value))}, []), area];
   },
   submit: async ({name, options}, proceed) => {

@@ -19,11 +19,11 @@ const kLetterColumns = [
 ];
 
 /**
- * Retries or discards in as many requests as it takes.
+ * Retries, discards or replays in as many requests as it takes.
  * @type {(method: 'POST' | 'DELETE', path: string, chosen: Arguments, proceed: Proceed) =>
  *   Promise<Api.Swept>}
  */
-async function sweep_letters(method, path, chosen, proceed) {
+async function sweep_in_steps(method, path, chosen, proceed) {
   /** @type {Api.Swept} */
   let swept = await api(method, path, chosen);
   while (swept.next) {
@@ -56,7 +56,7 @@ function letters_card({query, signal}) {
       is_destructive: true,
       fields: () => number_field('Only the first so many', 'first', '', {placeholder: 'all'}),
       submit: ({first}, proceed) =>
-        sweep_letters(method, path, {...chosen, count: number_of(first)}, proceed)
+        sweep_in_steps(method, path, {...chosen, count: number_of(first)}, proceed)
           .finally(() => load(chosen)),
     });
     patch(acts, sweep('Retry', ' go back to their sessions.', 'POST', 'dead-letters/retry'),

@@ -54,7 +54,9 @@ function stage_table(title, stages, chosen, choose) {
 
 /** Makes the table of the stages, and a plot of the one that is chosen. */
 function make_stages() {
-  const [table, plot] = [el('div', {class: 'flow'}), new Plot(kLatencyAxis)];
+  const table = el('div', {class: 'flow'});
+  /** @type {Plot<Sample>} */
+  const plot = new Plot(kLatencyAxis);
   let stage = 'acknowledged';
   /** @type {(name: string, share: number) => Series} */
   const quantile = (name, share) =>
@@ -65,7 +67,7 @@ function make_stages() {
       stage_table('Stage', kStagesSinceRead, stage, update),
       el('h2', {}, 'Duration of single steps'), stage_table('Step', kSingleSteps, stage, update));
     plot.show(stage in kSingleSteps ? `${kStages[stage][0]} time` : `Time until ${stage}`,
-      [quantile('median', 0.5), quantile('p99', 0.99)]);
+      [quantile('median', 0.5), quantile('p99', 0.99)], past.shown());
   };
   const element = el('div', {class: 'timing'},
     card('Stages of a message', table,

@@ -63,6 +63,7 @@ function trend_remark() {
 /** @param {() => void} redraw It is called when the user has chosen another span. */
 function make_trends(redraw) {
   const bar = el('div', {class: 'spans'});
+  /** @type {Plot<Sample>[]} */
   const plots = kTrends.map(([, axis]) => new Plot(axis));
   const update = () => {
     patch(bar, Object.entries(kPlotSpans).map(([label, span_ms]) => button(label, () => {
@@ -70,7 +71,8 @@ function make_trends(redraw) {
       redraw();
     }, {class: 'link', 'aria-pressed': String(span_ms === past.span_ms)})), note(trend_remark()));
     kTrends.forEach(([title, , series], at) =>
-      plots[at].show(title, Object.entries(series).map(([name, value]) => ({name, value}))));
+      plots[at].show(title, Object.entries(series).map(([name, value]) => ({name, value})),
+        past.shown()));
   };
   return {element: [bar, el('div', {class: 'plots'}, plots.map((one) => one.element))], update};
 }

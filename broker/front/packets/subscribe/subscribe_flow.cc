@@ -1,4 +1,4 @@
-#include "broker/front/packets/subscribe_flow.h"
+#include "broker/front/packets/subscribe/subscribe_flow.h"
 
 #include <algorithm>
 #include <utility>
@@ -52,7 +52,9 @@ void SubscribeFlow::subscribe(Connection& connection, const mqtt::Frame& frame) 
     return;
   }
   mqtt::FilterRequest request;
+  bool reads_history = false;
   for (mqtt::FilterRequests look = packet->requests; look.next(request);) {
+    reads_history = reads_history || request.filter.text().starts_with(mqtt::kHistoryPrefix);
     if (request.filter.is_shared() && !needs_.settings.offers.shared_subscriptions &&
         mqtt::is_v5(connection.version)) {
       needs_.lifecycle.disconnect(connection,
@@ -60,13 +62,46 @@ void SubscribeFlow::subscribe(Connection& connection, const mqtt::Frame& frame) 
       return;
     }
   }
-  Subscribed subscribed{{.connection = connection.id, .packet_id = packet->packet_id}};
+  if (!reads_history || !opens_readers(connection, *packet, frame)) {
+    subscribe(connection, *packet, {});
+  }
+}
+
+bool SubscribeFlow::opens_readers(Connection& connection, const mqtt::Subscribe& packet,
+                                  const mqtt::Frame& frame) {
+  if (connection.is_connector) {
+    return false;
+  }
+  if (!needs_.histories.applies(packet)) {
+    needs_.log.client_event(
+        LogLevel::kWarn, "history_off",
+        {{"client", client_id_of(connection)},
+         {"detail", "a filter below $history/ is an ordinary one, because no history is defined"}});
+    return false;
+  }
+  auto then = [this, bytes = Bytes(frame.bytes.begin(), frame.bytes.end())](
+                  Connection& its, const HistoryReaders::Answers& readers) {
+    const mqtt::Frame again = *mqtt::next_frame(bytes, mqtt::kPacketSizeCeiling).value();
+    subscribe(
+        its,
+        mqtt::decode_subscribe(again, decode_context(its, needs_.settings.limits.codec)).value(),
+        readers);
+  };
+  needs_.histories.open(connection, packet, std::move(then));
+  return true;
+}
+
+void SubscribeFlow::subscribe(Connection& connection, const mqtt::Subscribe& packet,
+                              const HistoryReaders::Answers& readers) {
+  Subscribed subscribed{{.connection = connection.id, .packet_id = packet.packet_id}};
+  auto reader = readers.begin();
+  mqtt::FilterRequest request;
   // MQTT-3.8.2-1: the identifier applies to all filters of this packet.
   subscribed.identifier =
-      packet->properties.number(mqtt::PropertyId::kSubscriptionIdentifier).value_or(0);
+      packet.properties.number(mqtt::PropertyId::kSubscriptionIdentifier).value_or(0);
   const std::size_t asked_max =
       std::max<std::size_t>(needs_.settings.limits.subscriptions_max, kFiltersAsked);
-  for (mqtt::FilterRequests rest = packet->requests; rest.next(request);) {
+  for (mqtt::FilterRequests rest = packet.requests; rest.next(request);) {
     // MQTT-3.2.2-10: a QoS above the maximum is not refused; the maximum is granted.
     request.options.qos = mqtt::lower(request.options.qos, needs_.settings.offers.maximum_qos);
     if (connection.is_bridge) {
@@ -74,13 +109,23 @@ void SubscribeFlow::subscribe(Connection& connection, const mqtt::Frame& frame) 
       request.options.retain_as_published = true;
     }
     ReasonCode code = ReasonCode::kQuotaExceeded;
-    if (subscribed.reply.reason_codes.size() < asked_max) {
+    if (reader != readers.end() && request.filter.text().starts_with(mqtt::kHistoryPrefix)) {
+      code = reader->code;
+      subscribed.reply.reason =
+          subscribed.reply.reason.empty() ? reader->reason : subscribed.reply.reason;
+      ++reader;
+    } else if (subscribed.reply.reason_codes.size() < asked_max) {
       code = request.filter.text().starts_with(mqtt::kQueuePrefix)
                  ? subscribe_to_queue(*connection.slot(), request, subscribed)
                  : subscribe_one(*connection.slot(), request, subscribed);
     }
     subscribed.reply.reason_codes.push_back(
         suback_code(code, connection.version, request.options.qos));
+  }
+  if (!readers.empty()) {
+    subscribed.reply.then = [this, readers] {
+      std::ranges::for_each(readers, [&](const auto& one) { needs_.histories.begin(one.reader); });
+    };
   }
   const SessionSlot& slot = *connection.slot();
   if (subscribed.joins_group) {
@@ -256,7 +301,8 @@ void SubscribeFlow::unsubscribe(Connection& connection, const mqtt::Frame& frame
         end_one(mqtt::TopicFilter::from_checked(group));
       }
     }
-    const bool existed = ended.size() > ended_before;
+    const bool existed =
+        needs_.histories.end(connection, request.filter.text()) || ended.size() > ended_before;
     reply.reason_codes.push_back(
         std::byte(existed ? ReasonCode::kSuccess : ReasonCode::kNoSubscriptionExisted));
   }

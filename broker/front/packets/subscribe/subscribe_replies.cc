@@ -1,10 +1,28 @@
-#include "broker/front/packets/subscribe_replies.h"
+#include "broker/front/packets/subscribe/subscribe_replies.h"
 
 #include <utility>
 
 #include "broker/front/common/mutant.h"
 
 namespace godwit::front {
+namespace {
+
+void send_suback(Connection& connection, const SubscribeReply& reply, Wire& wire) {
+  mqtt::Suback suback{.packet_id = reply.packet_id, .reason_codes = reply.reason_codes};
+  // MQTT-3.1.2-29, MQTT-3.9.2-1: the Reason String is left out if it is not wanted, or too long.
+  if (!reply.reason.empty() && connection.wants_reasons) {
+    Bytes properties;
+    mqtt::PropertiesWriter(properties).text(mqtt::PropertyId::kReasonString, reply.reason);
+    suback.properties = mqtt::PropertiesView::from_checked(properties);
+    if (wire.send(connection, suback)) {
+      return;
+    }
+    suback.properties = {};
+  }
+  wire.send(connection, suback);
+}
+
+}  // namespace
 
 void SubscribeReplies::add(SubscribeReply reply, const SessionSlot& slot,
                            records::Command command) {
@@ -139,11 +157,13 @@ void SubscribeReplies::finish(const Waiting& waiting) {
   }
   if (connection != nullptr && connection->is<Open>()) {
     needs_.events.subscribed(*connection, waiting.announced);
-    needs_.wire.send(*connection, mqtt::Suback{.packet_id = waiting.packet_id,
-                                               .reason_codes = waiting.reason_codes});
+    send_suback(*connection, waiting, needs_.wire);
   }
   for (const std::uint64_t read : waiting.reads) {
     needs_.retained.begin(read, needs_.long_fanouts.last_added());
+  }
+  if (waiting.then) {
+    waiting.then();
   }
 }
 

@@ -9,13 +9,15 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <string>
 #include <unordered_map>
 #include <vector>
 
 #include "broker/front/connections/lifecycle.h"
 #include "broker/front/fanout/long_fanouts.h"
 #include "broker/front/fanout/subscriptions.h"
-#include "broker/front/packets/subscribe_order.h"
+#include "broker/front/packets/subscribe/subscribe_order.h"
 #include "broker/front/shards/pending_retained.h"
 
 namespace godwit::front {
@@ -29,6 +31,8 @@ struct SubscribeReply {
   std::vector<std::uint64_t> stored_groups;     // Groups that shards must store before the SUBACK.
   std::vector<ClientEvents::Filter> announced;  // The client event names these filters.
   WayChange way = {};
+  std::string reason = {};  // It explains the first refusal, if that needs more than its code.
+  std::function<void()> then = nullptr;  // It runs after the SUBACK.
 };
 
 class SubscribeReplies {

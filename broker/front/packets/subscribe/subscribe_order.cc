@@ -1,4 +1,4 @@
-#include "broker/front/packets/subscribe_order.h"
+#include "broker/front/packets/subscribe/subscribe_order.h"
 
 #include <utility>
 

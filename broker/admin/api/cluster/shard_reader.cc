@@ -1,4 +1,4 @@
-#include "broker/admin/api/shard_reader.h"
+#include "broker/admin/api/cluster/shard_reader.h"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "broker/client/message_json.h"
+#include "broker/client/messages/message_json.h"
 
 #include <nlohmann/json.hpp>
 

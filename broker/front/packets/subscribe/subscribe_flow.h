@@ -8,7 +8,8 @@
 #include <vector>
 
 #include "broker/front/delivery/throttle.h"
-#include "broker/front/packets/subscribe_replies.h"
+#include "broker/front/packets/history/readers.h"
+#include "broker/front/packets/subscribe/subscribe_replies.h"
 
 namespace godwit::front {
 
@@ -26,6 +27,7 @@ class SubscribeFlow {
     const Log& log;
     Throttle& throttle;
     const routing::RouteTable& routes;
+    HistoryReaders& histories;
   };
   explicit SubscribeFlow(const Needs& needs) : needs_(needs) {}
 
@@ -42,6 +44,12 @@ class SubscribeFlow {
     bool joins_group = false;
   };
 
+  // `readers` has the answers for the filters that read histories.
+  void subscribe(Connection& connection, const mqtt::Subscribe& packet,
+                 const HistoryReaders::Answers& readers);
+  // Returns true if the packet has to wait until its readers of histories have their starts.
+  [[nodiscard]] bool opens_readers(Connection& connection, const mqtt::Subscribe& packet,
+                                   const mqtt::Frame& frame);
   [[nodiscard]] mqtt::ReasonCode subscribe_one(SessionSlot& slot,
                                                const mqtt::FilterRequest& request,
                                                Subscribed& subscribed);
