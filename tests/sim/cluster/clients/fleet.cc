@@ -43,6 +43,8 @@ bool Fleet::act(const Line& line) {
     }
   } else if (line.verb == "connector") {
     add_connector(line);
+  } else if (line.verb == "past") {
+    add_past(line);
   } else if (line.verb == "target" && !parts_.empty()) {
     using enum SimConnector::Target;
     const std::string& how = line.word(0);
@@ -103,6 +105,9 @@ void Fleet::tick() {
   if (!parts_.empty()) {
     attend_connector();
   }
+  if (past_) {
+    past_->tick(history_.now);
+  }
   if (backup_) {
     attend_backup();
   }
@@ -136,6 +141,22 @@ void Fleet::add_connector(const Line& line) {
     shards |= bit(history_.shard_of(connector.client_id()));
   }
   history_.connector = {line.word(0), shards, line.has("qos0")};
+}
+
+void Fleet::add_past(const Line& line) {
+  const auto choose_node = [this](sim::Chance& chance) {
+    const Machine* machine = choose(chance);
+    return std::pair(machine == nullptr ? nullptr : machine->node.get(),
+                     machine == nullptr ? 0 : machine->place);
+  };
+  past_.emplace(
+      SimPast::Setup{history_.plan.seed, history_.plan.placement_key(),
+                     static_cast<std::uint8_t>(line.number("parts", 1)),
+                     static_cast<std::uint32_t>(line.number("kept")), line.number("count", 40),
+                     line.time("every", 100), line.number("size"), line.has("exactly"),
+                     history_.plan.line.time("skew")},
+      SimPast::Nodes{choose_node, [this](std::size_t place) { return brokers_.at(place).moves(); },
+                     [this](const std::string& text) { trace_.say(history_.now, "{}", text); }});
 }
 
 void Fleet::attend_connector() {
@@ -209,6 +230,9 @@ void Fleet::node_ends(const Machine& machine) {
       part.connector.process_ended();
     }
   }
+  if (past_) {
+    past_->process_ended(machine.place);
+  }
   if (backup_) {
     backup_->process_ended(machine.place);
   }
@@ -221,16 +245,22 @@ std::string Fleet::look_at_waits() const {
       return client.name() + (client.online() ? " waits for answers" : " is not accepted");
     }
   }
+  // Its shards may be those that have no majority while faults stay.
+  if (std::string waits = past_ && gathers_at_ == kAll ? past_->look_at_waits() : "";
+      !waits.empty()) {
+    return waits;
+  }
   return std::ranges::all_of(parts_, [](const Part& one) { return one.connector.idle(); })
              ? ""
              : "the connector does not finish";
 }
 
-void Fleet::close_books() {
+void Fleet::close_books(Outcome& verdict) {
+  verdict.find("wrong-past", past_ ? past_->complaint() : "");
   for (const Part& part : parts_) {
     history_.connector->stored.insert(part.connector.stored().begin(),
                                       part.connector.stored().end());
-    outcome_.find("wrong-connector", part.connector.complaint());
+    verdict.find("wrong-connector", part.connector.complaint());
   }
 }
 

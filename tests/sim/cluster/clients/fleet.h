@@ -1,9 +1,11 @@
-// The Fleet has the clients, the connector and the backup of a run. It carries out their lines.
+// The Fleet has the clients, the connector, the past and the backup of a run. It carries out their
+// lines.
 #pragma once
 
 #include "tests/sim/cluster/clients/client.h"
 #include "tests/sim/cluster/features/backup.h"
 #include "tests/sim/cluster/features/connector.h"
+#include "tests/sim/cluster/features/past.h"
 #include "tests/sim/cluster/nodes/brokers.h"
 
 namespace godwit::cluster_sim {
@@ -24,8 +26,8 @@ class Fleet {
   void gather(Bits places);
   // Returns who still waits for what; empty means nobody.
   [[nodiscard]] std::string look_at_waits() const;
-  // Writes what the connector's target has into the history.
-  void close_books();
+  // Writes what the connector's target has into the history, and adds the complaints of features.
+  void close_books(Outcome& verdict);
 
   [[nodiscard]] SimClient* find(std::string_view name);
   [[nodiscard]] std::deque<SimClient>& clients() { return clients_; }
@@ -35,6 +37,7 @@ class Fleet {
   void attend(SimClient& client);
   void add_connector(const Line& line);
   void attend_connector();
+  void add_past(const Line& line);
   void attend_backup();
   // Returns a node that listens, if possible not at the places `but`. Returns null if there is
   // none.
@@ -56,6 +59,7 @@ class Fleet {
   };
   std::deque<Part> parts_;  // Those of the connector.
   std::optional<SimBackup> backup_;
+  std::optional<SimPast> past_;
   Backup begun_backup_;
 };
 

@@ -57,12 +57,15 @@ struct SimConnector::Link {
 
 SimConnector::SimConnector(std::string filter, bool queues_qos0, mqtt::Part part,
                            std::uint64_t seed)
-    : chance_(seed + part.index) {
-  definition_.part = part;
-  definition_.part_suffix = part.index == 0 ? "" : "." + std::to_string(part.index);
-  definition_.queue_qos0 = queues_qos0;
-  definition_.name = kSimConnectorName;
-  definition_.out.push_back(std::move(filter));
+    : SimConnector({.name = std::string(kSimConnectorName),
+                    .out = {std::move(filter)},
+                    .queue_qos0 = queues_qos0,
+                    .part = part,
+                    .part_suffix = part.index == 0 ? "" : "." + std::to_string(part.index)},
+                   seed) {}
+
+SimConnector::SimConnector(connector::Definition definition, std::uint64_t seed)
+    : chance_(seed + definition.part.index), definition_(std::move(definition)) {
   definition_.in_flight_max = static_cast<std::uint16_t>(4 + chance_.below(29));
   letters_.name = mqtt::kDeadLetterSession.substr(mqtt::kConnectorPrefix.size());
   letters_.out.push_back(std::string(mqtt::kDeadPrefix) + "#");

@@ -25,6 +25,7 @@ class SimConnector {
   };
 
   SimConnector(std::string filter, bool queues_qos0, mqtt::Part part, std::uint64_t seed);
+  SimConnector(connector::Definition definition, std::uint64_t seed);
   ~SimConnector();
   [[nodiscard]] std::string client_id() const { return definition_.session_id(); }
 

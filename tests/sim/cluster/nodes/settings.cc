@@ -48,6 +48,7 @@ replica::DriverOptions driver_options_of(const Plan& plan, bool is_clustered) {
 
 testkit::WorldOptions front_options_of(const Plan& plan, const Script& script) {
   testkit::WorldOptions options{.placement_key = plan.placement_key()};
+  options.delayed.messages_max = 1'000;
   if (const std::size_t tight = plan.line.number("tight"); tight % 2 == 1) {
     options.limits.send_window_max = static_cast<std::uint16_t>(4 + tight % 17);
     options.turn.fanout_receivers_max = 1 + tight % 3;

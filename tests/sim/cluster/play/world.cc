@@ -265,8 +265,8 @@ class World {
   void ask_judge() {
     for (const int seconds : {1, 10, 0}) {
       history_.dropped = stage_.brokers.dropped();
-      stage_.fleet.close_books();
       Outcome verdict = stage_.outcome;
+      stage_.fleet.close_books(verdict);
       judge(history_, verdict);
       if (verdict.findings == stage_.outcome.findings || seconds == 0) {
         stage_.outcome = verdict;

@@ -32,9 +32,21 @@ class Traffic {
     if (draft_.one_in(3)) {
       shrink_cache();
     }
+    if (has_level_4_ && draft_.one_in(5)) {
+      add_past();
+    }
   }
 
  private:
+  void add_past() {
+    draft_.add(opening_, "past")
+        .with("parts", 1 + draft_.maybe(2, 3))
+        .with("kept", draft_.maybe(4, 12))
+        .with("every", 1 + draft_.length / 40)
+        .with("size", draft_.maybe(3, 5'000))
+        .with("exactly", draft_.maybe(3));
+  }
+
   // Only a payload of some size leaves the memory.
   void shrink_cache() {
     draft_.head().with("cache", draft_.pick<std::size_t>({1, 1, 300, 3'000}));

@@ -60,8 +60,9 @@ namespace {
 // A misspelt name would leave its fault out silently.
 std::string known_name(const std::string& name) {
   static constexpr std::string_view kNumberNames =
-      " batch_delay batches beat cache chunks clean count delay drop edges empty every expiry for "
-      "former "
+      " batch_delay batches beat cache chunks clean count delay drop edges empty every exactly "
+      "expiry "
+      "for former kept "
       "frame_delay frames groups guest keep_alive lazy letters level made memory mixed most narrow "
       "no_local nodes noticed once oneway outdated partners parts patience pieces planned qos qos0 "
       "queue "
