@@ -20,7 +20,8 @@ from kit.raw_client import RawClient
 from kit.reserved_ports import reserve_ports
 
 SECRET, OTHER_SECRET = "5" * 64, "6" * 64
-RULES = "allow user witness any #\n{}\nallow everyone any open/#\nallow everyone any $SYS/guards/#\nallow everyone any $dead/#\n"
+RULES = ("allow user witness any #\n{}\nallow everyone any open/#\nallow everyone any $SYS/guards/#\nallow everyone any $dead/#\n"
+         "allow everyone publish $delayed/#\nallow everyone subscribe $history/all\n")
 KINDS = {"tcp": "tls", "http": "https", "coap": "coaps", "amqp": "amqps"}
 LISTENERS = ("devices", "office", "small")
 

@@ -16,6 +16,7 @@ WITHOUT_A_ROW = {
     "access.authentication_threads": "It refuses nobody.",
     "queue.queue_qos0": "It refuses nobody. What enters a queue by it is judged as any other message there.",
     "limits.retained_cache_bytes": "It refuses nobody.",
+    "limits.history_readers_max": "tests/connectors/test_history.py has it. It counts subscriptions, however they come in.",
     "limits.authentication_queue_max": "It is the former name of limits.waiting_logins_max.",
     "limits.keep_alive_seconds_max limits.receive_maximum limits.send_window_max limits.topic_alias_maximum limits.topic_alias_bytes_max":
         "They bound fields of MQTT's packets, which the clients of other protocols cannot choose.",
@@ -51,7 +52,8 @@ class Column(Cell):
 
     @classmethod
     def setUpClass(cls):
-        cls.site = cls.enterClassContext(Site()).start(cls.profile, cls.way.HAS_EDGE or "GODWIT_TEST_AT_EDGE" in os.environ)
+        cls.site = cls.enterClassContext(Site()).start(cls.profile + cls.way.TABLES,
+                                                       cls.way.HAS_EDGE or "GODWIT_TEST_AT_EDGE" in os.environ)
 
     @classmethod
     def tearDownClass(cls):
@@ -62,12 +64,12 @@ class Column(Cell):
 
 
 def column_classes():
-    """The further drivers of a column differ only in how they publish, so they leave out the rows of readers."""
+    """The further drivers of a column mostly differ in how they publish, so they leave out the rows of readers."""
     for column, ways in COLUMNS.items():
         for way in ways:
             for name, profile in ((way.__name__, USUAL), (way.__name__ + "Narrow", NARROW)):
                 tests = {f"test_{row.name}": row.check for row in ROWS if row.profile == profile and row.cells.get(column) == RUN
-                         and re.search(way.ROWS, row.name) and (way is ways[0] or row.cells["will"] != ONLY_PUBLISHED)}
+                         and re.search(way.ROWS, row.name) and (way is ways[0] or way.READS or row.cells["will"] != ONLY_PUBLISHED)}
                 yield name, type(name, (Column,), {"way": way, "column": column, "profile": profile} | tests)
 
 

@@ -4,6 +4,7 @@ import contextlib
 import dataclasses
 import socket
 import ssl
+import time
 
 from kit import mqtt_packets as mqtt
 from kit import tls_client
@@ -52,6 +53,8 @@ class Way(contextlib.ExitStack):
     HAS_EDGE = False
     ROWS = ""  # A further driver of a column may run only the rows that match this.
     TELLS = True  # A publisher learns that its message is refused.
+    READS = False  # A further driver differs in how it reads, and not in how it publishes.
+    TABLES = ""  # Its nodes need these.
 
     def __init__(self, cell, login):
         super().__init__()
@@ -146,6 +149,43 @@ class Mqtt(Way):
             with contextlib.suppress(OSError):
                 self.client.disconnect()
         self.client = None
+
+
+class Delayed(Mqtt):
+    """Each message waits in the shard of its topic, if only for a moment."""
+
+    TABLES = table("delayed", messages_max=1000)
+    ROWS = "^(?!levels_of|invalid_topic|full_queue|number_of_retained|bytes_of_retained|changing_a_retained)(?!.*_acl)"
+
+    def prepare(self, message):
+        return super().prepare(dataclasses.replace(message, topic="$delayed/0/" + message.topic))
+
+
+class Past(Mqtt):
+    """It reads a history. The other rows of readers are about sessions that persist, and retained messages."""
+
+    READS = True
+    TABLES = table("[connector]", name="all", kind="history", out=["open/#"])
+    ROWS = "^(rule_for_a_filter|new_rule_for_a_connected_reader|ban_of_a_reader_whose_id_is_its_user)$"
+
+    def subscribe(self, *topics, durable=False):
+        self._starts = dict.fromkeys(topics, time.time_ns() // 1_000_000 - 1)
+        accept(*self._resume())
+
+    def _resume(self):
+        self.connect()
+        self.client.send_subscribe(*(f"$history/all/{start}/{topic}" for topic, start in self._starts.items()))
+        return self._next(mqtt.SUBACK).reasons
+
+    def take(self):
+        """A reader that loses a right is disconnected. It then asks for all its topics again."""
+        try:
+            message = self._early.pop(0) if self._early else self._next(mqtt.PUBLISH)
+        except Refused:
+            accept(min(self._resume()))
+            return self.take()
+        self._starts[message.topic.split("/", 3)[3]] = message.properties["user_property"][-1][1]
+        return message.payload
 
 
 class Edge(Mqtt):
