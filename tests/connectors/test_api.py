@@ -43,7 +43,7 @@ class Life:
         self.expect_status(state="running", taken=1, delivered=1)
         self.assertEqual((self.hook.payloads(), self.letters(), self.alarms()), ([b"first", b"other/a", b"anew"], [], []))
         unused = [one for one in self.admin.routes() - self.admin.used if "connectors" in one[1]]
-        self.assertEqual(unused, [("POST", ONE + "/skip")])  # test_bad_messages has its success.
+        self.assertCountEqual(unused, [("POST", ONE + "/skip"), ("POST", ONE + "/replay")])  # See test_bad_messages and test_history.
 
 
 class OneNode(Life, SteeredNode):

@@ -29,7 +29,7 @@ COLUMNS = {
     **{("connector", kind): CONNECTOR for kind in ("mqtt", "postgresql", "kafka", "rabbitmq")},
     ("connector", "webhook"): CONNECTOR | {"password_file": ("secret", forms.PASSWORD), "token_file": ("secret", forms.ONE_WORD),
                                            "secret_file": ("secret", forms.SIGNING_KEY), "headers_file": ("headers", forms.HEADERS)},
-    ("connector", "local"): {},
+    **{("connector", kind): {} for kind in ("local", "history")},
     ("authenticator", "jwt"): LOGIN | {"key_file": ("public-key", forms.PUBLIC_KEY), "secret_file": ("secret", forms.VERIFYING_KEY)},
     ("authenticator", "http"): LOGIN | {"token_file": ("secret", forms.ONE_LINE)},
     ("authenticator", "postgresql"): LOGIN | {"password_file": ("secret", forms.ONE_LINE)},

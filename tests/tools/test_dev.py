@@ -61,7 +61,7 @@ class FirstRun(CopyOfDev):
                   "subprocess.run(['./dev', 'run'])")
         done = run("unshare", "--net", "python3", "-c", script, cwd=self.top)
         self.assertRegex(done.stdout, "(?s)Port 8080 is taken.*Port 5683 is taken")
-        self.assertTrue(done.stdout.endswith("--development\n--set\nlistener.amqp.bind=localhost:5672\n"))
+        self.assertIn("--development\n--set\nlistener.amqp.bind=localhost:5672\n--set\nconnector.name=demo\n", done.stdout)
 
     def test_shows_the_errors_of_the_compiler(self):
         self.write("main.cc", "#error planted\n\n")

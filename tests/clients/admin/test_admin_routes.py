@@ -367,8 +367,9 @@ class ThreeNodes(Tour, AdminOfCluster):
         self.assertFalse(self.admin.call("POST", "/cluster/raise-level")["raised"])
         self.admin.call("POST", "/cluster/remove", name=self.away[0], to_one=True)
         # test_admin_spread.py uses /cluster/copies, after which this removal would be refused.
-        # tests/connectors uses those of connectors and dead letters, and tests/identity those of flapping.
-        unused = {one for one in self.admin.routes() - self.admin.used if not one[1].startswith(("/connectors", "/dead", "/flapping"))}
+        # tests/connectors uses those of connectors, dead letters, histories and delays, and tests/identity those of flapping.
+        elsewhere = ("/connectors", "/dead", "/histories", "/delayed", "/flapping")
+        unused = {one for one in self.admin.routes() - self.admin.used if not one[1].startswith(elsewhere)}
         self.assertEqual(unused, {("POST", "/cluster/copies"), ("POST", "/cluster/exclude")})  # See test_lost_shards.py.
 
     def test_nodes_that_were_away_or_join_get_users_and_bans(self):

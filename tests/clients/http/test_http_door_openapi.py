@@ -7,6 +7,7 @@ import jsonschema
 import yaml
 
 from kit.administration import strict
+from kit.broker import table, wait_until
 from kit.http_door import BINARY, DoorTest
 from kit.raw_client import RawClient
 
@@ -33,7 +34,8 @@ def validate(value, schema):
 
 class Description(DoorTest):
     def setUp(self):
-        self.start_door()
+        self.start_door(table("[connector]", name="t", kind="history", out=["t"]))
+        wait_until(lambda: self.door().request("GET", "/v1/history/t").status == 200, "the history")
         document = yaml.safe_load(self.door().request("GET", "/v1/openapi.yaml").expect(200).body)
         document = resolved(document, document)
         self.schemas = document["components"]["schemas"]
@@ -52,7 +54,7 @@ class Description(DoorTest):
     def call(self, name, body=b"x", fields=None, **query):
         """Adds the required parameters, and holds the answer to the document."""
         route = self.routes[name]
-        required = {key: "t" for key, one in route["query"].items() if one.get("required")}
+        required = {key: "t" for key, one in route["query"].items() if one.get("required") or (name, key) == ("listen", "filter")}
         with self.door() as door:
             answer = door.request(route["method"], route["path"], body, fields, **required | query)
         responses = route["responses"]
@@ -95,7 +97,7 @@ class Description(DoorTest):
         for name, route in self.routes.items():
             for key, parameter in route["query"].items():
                 schema = parameter["schema"]
-                good, bad = list(schema.get("enum", ())), [[]] if parameter.get("required") else []
+                good, bad = list(schema.get("enum", ())), [[]] if parameter.get("required") or (name, key) == ("listen", "filter") else []
                 for bound, step in (("minimum", -1), ("maximum", 1)):
                     if bound in schema:
                         good.append(schema[bound])
@@ -122,11 +124,13 @@ class Description(DoorTest):
         self.call("set", BINARY, {"Content-Type": "a/b"}, messageExpiry=600, responseTopic="r",
                   correlationData="AA==", userProperty="a:b").expect(200)
         for source, messages in (("stream", [stream.event()["data"] for _ in range(2)]),
-                                 ("queue", self.call("fetch").json()["messages"])):
+                                 ("queue", self.call("fetch").json()["messages"]),
+                                 ("history", self.call("history").json()["messages"])):
             with self.subTest(source):
                 for message in messages:
                     validate(message, self.schemas["Message"])
-                self.assertEqual(set().union(*messages), set(self.schemas["Message"]["properties"]))
+                absent = set() if source == "history" else {"time_milliseconds", "position"}
+                self.assertEqual(set().union(*messages), set(self.schemas["Message"]["properties"]) - absent)
 
 
 if __name__ == "__main__":
