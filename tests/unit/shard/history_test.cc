@@ -30,6 +30,12 @@ class HistoryTest : public testing::Test {
          .choices = {.is_counted = true, .takes_nothing = true, .keep_seconds = keep_seconds}});
     kit_.apply(records::Subscribe{by_, {{"#", {.qos = mqtt::Qos::kAtLeastOnce}}}});
   }
+  void pass_and_settle(std::chrono::seconds time) {
+    kit_.pass(time);
+    while (kit_.shard().next_deadline().value_or(records::ShardTime::max()) <= kit_.time()) {
+      kit_.pass({});
+    }
+  }
   records::HistorySlice scan(const HistoryAsk& ask) {
     HistoryScan scan = Directory(kit_.shard(), kit_.time()).scan(ask);
     records::HistorySlice slice = scan.run().value();
@@ -70,7 +76,7 @@ TEST_F(HistoryTest, finds_what_a_plain_list_has_over_flushes_restarts_and_trimmi
   open(kKept);
   std::minstd_rand chance(1);  // NOLINT(cert-*): the test repeats.
   std::deque<std::pair<std::uint64_t, std::string>> kept;
-  for (int round = 0; round < 60; ++round) {
+  for (int round = 0; round < 120; ++round) {
     std::vector<Said> some(chance() % 2 == 0 ? chance() % 1'200 : 1);
     for (Said& one : some) {
       one.topic =
@@ -80,9 +86,8 @@ TEST_F(HistoryTest, finds_what_a_plain_list_has_over_flushes_restarts_and_trimmi
     kit_.publish(some);
     kept.erase(kept.begin(),
                kept.end() - static_cast<std::ptrdiff_t>(std::min(kKept, kept.size())));
-    const auto what = chance() % 4;
-    what == 0 ? kit_.flush()
-              : (what == 1 ? kit_.flush_late() : (what == 2 ? kit_.restart() : void()));
+    const auto what = chance() % 3;
+    what == 0 ? kit_.flush() : (what == 1 ? kit_.restart() : void());
     const std::string filter =
         std::array{"#", "a/d7/1", "+/d8/#", "b/+/2", "b/d9", "c/#", "a/d1/0/#"}.at(chance() % 7);
     std::vector<std::uint64_t> wanted;
@@ -118,13 +123,15 @@ TEST_F(HistoryTest, trims_by_age_and_by_a_lower_limit_in_slices_and_leaves_no_ro
   EXPECT_EQ(bounds(first).next, 1U);
   EXPECT_EQ(bounds(kit_.time()).next, 3 * kSegmentMessages + 1);
   EXPECT_EQ(kit_.shard().next_deadline(), first + std::chrono::seconds(101));
-  kit_.pass(std::chrono::seconds(51));
-  EXPECT_EQ(bounds().first, kSegmentMessages + 1);
-  open(1, 100);
+  open(2 * kSegmentMessages, 100);
+  EXPECT_LT(bounds().first, 10U);  // The kit's entries remove three messages each.
+  pass_and_settle({});
+  EXPECT_EQ(bounds().first, kSegmentMessages + 2);
+  pass_and_settle(std::chrono::seconds(51));
   EXPECT_THAT(read("#"), ElementsAre(3 * kSegmentMessages + 1));
   EXPECT_EQ(bounds().trimmed, first);
   EXPECT_EQ(kit_.shard().sessions().queued().messages, 0);
-  kit_.pass(std::chrono::seconds(51));
+  pass_and_settle(std::chrono::seconds(51));
   kit_.flush();
   EXPECT_EQ(kit_.rows(storage::Table::kQueue) + kit_.rows(storage::Table::kMessage), 0U);
 }

@@ -199,8 +199,9 @@ void HistoryReaders::serve(const Connection& connection) {
     return;
   }
   // The readers of a connection take turns at its write buffer.
-  std::ranges::rotate(its->second.readers, its->second.readers.begin() + 1);
-  for (const std::uint64_t number : std::vector(its->second.readers)) {
+  std::vector<std::uint64_t>& readers = its->second.readers;
+  std::rotate(readers.begin(), readers.begin() + 1, readers.end());
+  for (const std::uint64_t number : std::vector(readers)) {
     if (readers_.contains(number)) {
       serve(number);
     }
