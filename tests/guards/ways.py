@@ -4,7 +4,6 @@ import contextlib
 import dataclasses
 import socket
 import ssl
-import time
 
 from kit import mqtt_packets as mqtt
 from kit import tls_client
@@ -169,12 +168,12 @@ class Past(Mqtt):
     ROWS = "^(rule_for_a_filter|new_rule_for_a_connected_reader|ban_of_a_reader_whose_id_is_its_user)$"
 
     def subscribe(self, *topics, durable=False):
-        self._starts = dict.fromkeys(topics, time.time_ns() // 1_000_000 - 1)
+        self._topics, self._start = topics, "now"
         accept(*self._resume())
 
     def _resume(self):
         self.connect()
-        self.client.send_subscribe(*(f"$history/all/{start}/{topic}" for topic, start in self._starts.items()))
+        self.client.send_subscribe(*(f"$history/all/{self._start}/{topic}" for topic in self._topics))
         return self._next(mqtt.SUBACK).reasons
 
     def take(self):
@@ -184,7 +183,7 @@ class Past(Mqtt):
         except Refused:
             accept(min(self._resume()))
             return self.take()
-        self._starts[message.topic.split("/", 3)[3]] = message.properties["user_property"][-1][1]
+        self._start = message.properties["user_property"][-1][1]
         return message.payload
 
 
