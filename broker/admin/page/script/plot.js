@@ -5,7 +5,10 @@ const kPlotSpanMinMs = 60_000;
 const kLineGapMs = 50_000;
 const kDatedAgeMs = 43_200_000;
 
-/** Older times show their day. @param {number} oldest_ms */
+/**
+ * Older times show their day.
+ * @param {number} oldest_ms
+ */
 const clock_for = (oldest_ms) => (Date.now() - oldest_ms > kDatedAgeMs ? day_and_clock : clock);
 
 /**
