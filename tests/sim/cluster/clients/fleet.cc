@@ -245,7 +245,8 @@ std::string Fleet::look_at_waits() const {
       return client.name() + (client.online() ? " waits for answers" : " is not accepted");
     }
   }
-  // Its shards may be those that have no majority while faults stay.
+  // The writer and the readers of the history may need a shard that has no majority. So they must
+  // finish only in a run that ends all its faults.
   if (std::string waits = past_ && gathers_at_ == kAll ? past_->look_at_waits() : "";
       !waits.empty()) {
     return waits;
