@@ -246,7 +246,7 @@ std::string Fleet::look_at_waits() const {
     }
   }
   // The writer and the readers of the history may need a shard that has no majority. So they must
-  // finish only in a run that ends all its faults.
+  // finish only after all faults have ended.
   if (std::string waits = past_ && gathers_at_ == kAll ? past_->look_at_waits() : "";
       !waits.empty()) {
     return waits;
