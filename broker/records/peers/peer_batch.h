@@ -69,6 +69,8 @@ struct Lease {
   std::uint64_t routes = 0;
   Attachment attachment;    // Attachment of the requesting process; 0 if it has none (yet).
   DelayedUse delayed = {};  // It is news for a node without a replica, and no part of the promise.
+  ShardTime time = {};      // The shard's time at the grant (P-14). An earlier version sends 0.
+  std::chrono::milliseconds waited = {};  // The request had arrived at least so long before.
 };
 // Tells the leader that all fronts of a process know the shard's routes up to this entry.
 struct RoutesKnown {

@@ -114,7 +114,9 @@ class PeerBatchReader {
                                    lease.request(),
                                    lease.routes(),
                                    Attachment(lease.attachment()),
-                                   {lease.delayed_messages(), lease.delayed_bytes()}});
+                                   {lease.delayed_messages(), lease.delayed_bytes()},
+                                   from_milliseconds(lease.time_ms()),
+                                   duration(lease.waited_ms())});
     }
     for (const pb::AttachReply& attach_reply : from.attach_replies()) {
       peer_batch.attach_replies.push_back(

@@ -73,6 +73,8 @@ void write_answers(pb::PeerBatch& to, PeerBatch& peer_batch, bool shares_message
     one.set_attachment(lease.attachment.value());
     one.set_delayed_messages(lease.delayed.messages);
     one.set_delayed_bytes(lease.delayed.bytes);
+    one.set_time_ms(to_milliseconds(lease.time));
+    one.set_waited_ms(static_cast<std::uint64_t>(lease.waited.count()));
   }
   for (const AttachReply& attach_reply : peer_batch.attach_replies) {
     pb::AttachReply& one = *to.add_attach_replies();

@@ -25,21 +25,28 @@ std::uint64_t Leases::ask(NodeId node, Instant now) {
   return ++asked.number;
 }
 
-void Leases::renewed(NodeId by, const records::Lease& lease, Instant now) {
-  const Asked& asked = asked_[by];
-  const std::uint64_t later = asked.number - lease.request;  // Number of newer requests.
-  if (lease.request > asked.number || later >= asked.at.size()) {
-    return;  // The time of this request is no longer known.
+std::optional<Instant> Leases::asked_at(NodeId node, std::uint64_t request) {
+  const Asked& asked = asked_[node];
+  const std::uint64_t later = asked.number - request;  // Number of newer requests.
+  if (request > asked.number || later >= asked.at.size()) {
+    return std::nullopt;
   }
-  const Instant at = asked.at[asked.at.size() - 1 - later];
+  return asked.at[asked.at.size() - 1 - later];
+}
+
+void Leases::renewed(NodeId by, const records::Lease& lease, Instant now) {
+  const auto at = asked_at(by, lease.request);
+  if (!at) {
+    return;
+  }
   Held& its = held(lease.shard);
-  if (!renew(its, lease.attachment, at, now)) {
+  if (!renew(its, lease.attachment, *at, now)) {
     ask_again(by);
   } else if (lease.routes > 0) {
     if (its.routes.size() >= kLeaseRequestsMax) {
       its.routes.erase(its.routes.begin());
     }
-    its.routes.emplace_back(LogIndex(lease.routes), at + fresh_length());
+    its.routes.emplace_back(LogIndex(lease.routes), *at + fresh_length());
   }
 }
 

@@ -25,6 +25,7 @@
 #include <algorithm>
 #include <deque>
 #include <map>
+#include <optional>
 #include <set>
 #include <utility>
 #include <vector>
@@ -64,6 +65,8 @@ class Leases {
 
   // Returns the number of a new request to `node`, or 0 if the last is less than `interval` old.
   [[nodiscard]] std::uint64_t ask(NodeId node, Instant now);
+  // Returns nothing for a request that is too old.
+  [[nodiscard]] std::optional<Instant> asked_at(NodeId node, std::uint64_t request);
   // Makes the next request due now, because earlier requests may be lost.
   void ask_again(NodeId node) { asked_[node].next = Instant::min(); }
 

@@ -1,11 +1,12 @@
-// The clock of a shard (P-14). The leader writes the time into each entry. A follower keeps
-// counting from that time, because it may become the next leader.
+// The clock of a shard (P-14). The leader writes the time into each entry and each lease. A
+// follower keeps counting with it, because it may become the next leader.
 //
 // Owned by a shard replica, used on its thread. Pure.
 #pragma once
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
 
 #include "base/time.h"
 #include "broker/records/ids.h"
@@ -18,23 +19,32 @@ class ShardClock {
   ShardClock(records::ShardTime wall, Instant now) : told_(wall), told_at_(now) {}
 
   [[nodiscard]] records::ShardTime at(Instant now) const {
-    return told_ + std::chrono::duration_cast<std::chrono::milliseconds>(now - told_at_);
+    return told_ + std::chrono::floor<std::chrono::milliseconds>(now - told_at_);
   }
   // Returns the instant at which the clock reaches `time`, but none before the clock was last set.
   [[nodiscard]] Instant when(records::ShardTime time) const {
     return told_at_ + std::chrono::duration_cast<Duration>(std::max(time, told_) - told_);
   }
 
-  // Takes a time that a leader wrote during the life of this process, perhaps a while ago.
-  void hear(records::ShardTime time, Instant now) {
-    if (!is_told_ || time > at(now)) {
+  // Takes a time that a leader has had before `now`. That may be long ago, so it sets nothing back.
+  void is_past(records::ShardTime time, Instant now) {
+    if (time > at(now)) {
       set(time, now);
+    }
+  }
+  // Takes a time that a leader has had after `then`.
+  void was_before(records::ShardTime time, Instant then) {
+    if (time < at(then)) {
+      set(time, then);
     }
     is_told_ = true;
   }
-  // Makes this node the source of the time. The clock never goes back before `last`, the time of
-  // the last entry. After a restart it continues from the wall clock.
-  void lead(records::ShardTime last, Instant now) { set(std::max(last, at(now)), now); }
+  // Prefers a leader's time of unknown age to the wall clock, but to nothing else.
+  void begin_at(records::ShardTime time, Instant now) {
+    if (!std::exchange(is_told_, true)) {
+      set(time, now);
+    }
+  }
 
  private:
   void set(records::ShardTime time, Instant now) {

@@ -7,6 +7,7 @@
 #include "broker/records/message_record.h"
 #include "broker/routing/retained/retained_store.h"
 #include "broker/shard_server/common/mutant.h"
+#include "cluster/membership/state.h"
 
 namespace godwit::shard_server {
 
@@ -59,7 +60,19 @@ void ShardReplica::lead(raft::LogIndex last, Instant now) {
   follows_ = false;
   effects_.wants_deliveries = true;
   routes_ = last;  // A new leader does not know which routes the other nodes have.
-  clock_.lead(shard().time(), now);
+  clock_.is_past(shard().time(), now);
+}
+
+void ShardReplica::hear_time(const ShardClock& other, Instant now) {
+  clock_.begin_at(other.at(now), now);
+  clock_.is_past(other.at(now), now);
+}
+
+void ShardReplica::hear_time(const records::Lease& lease, Instant asked, Instant now) {
+  if (follows_ && lease.time != records::ShardTime()) {
+    clock_.was_before(lease.time - lease.waited, asked);
+    clock_.is_past(lease.time, now);
+  }
 }
 
 Result<void, shard::ApplyError> ShardReplica::apply(const raft::Entry& entry,
@@ -74,9 +87,11 @@ Result<void, shard::ApplyError> ShardReplica::apply(const raft::Entry& entry,
     if (!applied) {
       return applied;
     }
-    if (follows_ && entry.index > read_back_) {
-      clock_.hear(shard().time(), now);
+    // Below this level the leader may be of a version whose leases have no time.
+    if (follows_ && entry.index > read_back_ && !identity_.has(membership::Feature::kHistories)) {
+      clock_.begin_at(shard().time(), now);
     }
+    clock_.is_past(shard().time(), now);
   }
   if (follows_ && planted(Mutant::kLosesQuietTime)) {
     clock_ = ShardClock(shard().time(), now);

@@ -13,6 +13,7 @@
 #include <optional>
 #include <string_view>
 
+#include "broker/records/peers/peer_batch.h"
 #include "broker/shard/shard.h"
 #include "broker/shard_server/common/settings.h"
 #include "broker/shard_server/replica/front_routes.h"
@@ -46,13 +47,16 @@ class ShardReplica {
 
   // Makes this replica the source of the shard's time. `last` is the last index of the log.
   void lead(raft::LogIndex last, Instant now);
-  // Makes this replica take the shard's time from the entries: another node leads, or may.
+  // Makes this replica take the shard's time from entries and leases: another node leads, or may.
   void follow() {
     follows_ = true;
     effects_.wants_deliveries = false;
   }
   [[nodiscard]] const ShardClock& clock() const { return clock_; }
-  void hear_time(const ShardClock& other, Instant now) { clock_.hear(other.at(now), now); }
+  // Takes the time of the outline that this new replica replaces.
+  void hear_time(const ShardClock& other, Instant now);
+  // Takes the time of a lease that was requested at `asked`.
+  void hear_time(const records::Lease& lease, Instant asked, Instant now);
   Result<void, shard::ApplyError> apply(const raft::Entry& entry,
                                         const raft::Configuration& configuration, Instant now);
   // Returns the effects of the last applied entry.

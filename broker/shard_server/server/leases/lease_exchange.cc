@@ -135,7 +135,9 @@ void LeaseExchange::renew(LocalShard& local, NodeId node, const LeaseRequest& re
   leadership.feeds().promise(node, local.replica->applied());
   peers_.sessions().to(node).leases.push_back(
       {local.id, request.number, routes ? local.replica->applied().value() : 0,
-       leadership.processes().attachment_of(node), local.replica->shard().wills().delayed_use()});
+       leadership.processes().attachment_of(node), local.replica->shard().wills().delayed_use(),
+       local.replica->clock().at(now),
+       std::chrono::floor<std::chrono::milliseconds>(now - request.received)});
 }
 
 // A node that is still being filled could not use the lease, and yet each SUBSCRIBE would have to
@@ -330,6 +332,9 @@ void LeaseExchange::hear(NodeId from, const records::Lease& lease) {
     return;
   }
   known->hear(lease.delayed);
+  if (const auto asked = held_.asked_at(from, lease.request)) {
+    shards_.hear_time(lease, *asked);
+  }
   held_.renewed(from, lease, shards_.now());
   if (held_.may_own(lease.shard, shards_.now())) {
     known->client().set_down(false, router_.to_fronts());
