@@ -98,7 +98,8 @@ def large(options: argparse.Namespace) -> None:
         [node] = start(shop, 1)
         print(f"empty: {mebibytes(node)} MiB")
         fill(node, "h", options.count)
-        time.sleep(15)
+        print(f"when written: {mebibytes(node)} MiB")
+        time.sleep(60)  # An idle store gives its memtables and its cache back within this time.
         print(f"at rest: {mebibytes(node)} MiB;", last_hundreds(node, options.count), flush=True)
         shop.stop(node)
         shop.start(node)

@@ -88,6 +88,16 @@ class Readers(WithHistory):
             with self.subTest(start):
                 self.assertEqual(by_topic(pairs_of(self.read(len(numbers), start))), by_topic(readings(numbers)))
 
+    def test_the_last_messages_have_their_positions_however_large_they_are(self):
+        self.start(parts=3)
+        sent = [(f"telemetry/d{number % 7}", b"%d " % number + b"x" * (9_000 if number % 7 == 0 else 0)) for number in range(70)]
+        self.godwit.publish(sent)
+        whole = self.read(70)
+        for count in (5, 60):  # A reader keeps what it passes on its way back, unless that is too much.
+            last = self.read(count, f"last-{count}")
+            self.assertEqual([one.position for one in last], [one.position for one in whole[-count:]])
+            self.assertEqual(pairs_of(last), pairs_of(whole[-count:]))
+
     def test_messages_of_any_qos_lose_retain_and_keep_their_properties_until_they_expire(self):
         self.start()
         device = self.client(self.godwit.port)

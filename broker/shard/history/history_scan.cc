@@ -3,13 +3,17 @@
 #include <algorithm>
 #include <bit>
 #include <charconv>
+#include <numeric>
 #include <utility>
 
 namespace godwit::shard {
 namespace {
 
-constexpr std::int64_t kWorkOfRow = 4;    // One row is read from the store.
-constexpr std::int64_t kWorkOfPage = 16;  // A cursor reads pages of the queue.
+constexpr std::int64_t kWorkOfRow = 4;        // One row is read from the store.
+constexpr std::int64_t kWorkOfPage = 16;      // A cursor reads pages of the queue.
+constexpr std::uint32_t kSegmentsAhead = 64;  // Their rows cost about as much as pages.
+// So few candidates cost no more than the row that might rule them out.
+constexpr int kFewCandidates = 1;
 
 std::uint64_t life_of(const DurableSession& history, const Sessions& sessions) {
   std::uint64_t life = 0;
@@ -28,6 +32,11 @@ std::uint64_t bits_between(std::uint64_t first, std::uint64_t end) {
     return bit == 64 ? UINT64_MAX : (std::uint64_t{1} << bit) - 1;
   };
   return below(end) & ~below(first);
+}
+
+int count_of(const SegmentBits& bits) {
+  return std::transform_reduce(bits.begin(), bits.end(), 0, std::plus(),
+                               [](std::uint64_t word) { return std::popcount(word); });
 }
 
 }  // namespace
@@ -58,6 +67,11 @@ Result<records::HistorySlice> HistoryScan::run(std::int64_t work_max) {
   while (!is_done()) {
     const std::uint64_t segment = (slice_.next - (is_backward() ? 1 : 0)) / kSegmentMessages;
     const SegmentBits bits = candidates_in(static_cast<std::uint32_t>(segment));
+    if (bits == SegmentBits()) {
+      slice_.next = std::clamp((segment + (is_backward() ? 0 : 1)) * kSegmentMessages, slice_.first,
+                               slice_.end);
+      continue;
+    }
     // The work for the candidates must not keep the slice from moving on.
     for (bool is_first = true; std::exchange(is_first, false) || !is_done();) {
       const std::uint64_t word = (slice_.next - (is_backward() ? 1 : 0)) / 64;
@@ -112,6 +126,10 @@ void HistoryScan::find() {
 }
 
 SegmentBits HistoryScan::candidates_in(std::uint32_t segment) {
+  const bool is_seen = segment >= ahead_from_ && segment - ahead_from_ < lacking_.size();
+  if (is_seen && lacking_[segment - ahead_from_]) {
+    return {};
+  }
   SegmentBits all;
   all.fill(UINT64_MAX);
   for (auto term = terms_.rbegin();
@@ -121,13 +139,34 @@ SegmentBits HistoryScan::candidates_in(std::uint32_t segment) {
         storage::Table::kQueue, needs_.keys.index(history_->number, bucket_of(*term), segment));
     const auto bits = row ? messages_with(*term, *row) : SegmentBits();
     is_damaged_ = is_damaged_ || !bits;
+    if (bits == SegmentBits() && !is_seen) {
+      look_ahead(*term, segment);
+    }
     std::ranges::transform(all, bits.value_or(SegmentBits()), all.begin(), std::bit_and());
-    if (all == SegmentBits()) {
+    if (count_of(all) <= kFewCandidates) {
       std::iter_swap(term, terms_.rbegin());  // This one may rule out the next segment too.
       break;
     }
   }
   return all;
+}
+
+void HistoryScan::look_ahead(std::uint32_t term, std::uint32_t segment) {
+  work_ += kWorkOfPage;
+  ahead_from_ = is_backward() ? segment - std::min(segment, kSegmentsAhead) : segment;
+  const std::uint32_t end =
+      is_backward() ? segment
+                    : std::min(segment + kSegmentsAhead, history_->row.history.indexed_until);
+  lacking_.assign(end - ahead_from_, true);
+  const auto key_of = [&](std::uint32_t one) {
+    return needs_.keys.index(history_->number, bucket_of(term), one);
+  };
+  needs_.reader.read_while(storage::Table::kQueue, {key_of(ahead_from_), key_of(end)},
+                           [&](ByteView key, ByteView row) {
+                             lacking_.at(BigEndianReader(key.last(4)).number(4) - ahead_from_) =
+                                 messages_with(term, row) == SegmentBits();
+                             return true;
+                           });
 }
 
 void HistoryScan::take_word(std::uint64_t base, std::uint64_t bits) {

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <optional>
+#include <vector>
 
 #include "broker/records/commands/history_read.h"
 #include "broker/shard/history/topic_terms.h"
@@ -40,6 +41,9 @@ class HistoryScan {
   void find();
   // Returns the messages of the segment that may match the filter.
   [[nodiscard]] SegmentBits candidates_in(std::uint32_t segment);
+  // Notes which of the segments from this one on lack the term. That takes one pass over their
+  // rows.
+  void look_ahead(std::uint32_t term, std::uint32_t segment);
   // Looks at these candidates among the 64 messages from `base` on, and moves on behind them.
   void take_word(std::uint64_t base, std::uint64_t bits);
   void take(const records::QueueRow& row);
@@ -49,6 +53,8 @@ class HistoryScan {
   const DurableSession* history_;
   const mqtt::TopicFilter filter_;
   Terms terms_;
+  std::uint32_t ahead_from_ = 0;
+  std::vector<bool> lacking_;  // For the segments from `ahead_from_` on.
   records::HistorySlice slice_;
   records::BlockNumber last_block_;
   std::int64_t work_ = 1;

@@ -102,15 +102,23 @@ TEST_F(HistoryTest, finds_what_a_plain_list_has_over_flushes_restarts_and_trimmi
   EXPECT_GT(bounds().first, kSegmentMessages);
 }
 
-TEST_F(HistoryTest, reads_one_row_for_a_segment_without_the_topic) {
+TEST_F(HistoryTest, passes_segments_without_the_topic_cheaply_in_both_directions) {
   open(1'000'000);
-  kit_.publish({{"a/rare", "x"}});
-  for (int segment = 0; segment < 10; ++segment) {
-    kit_.publish(std::vector<Said>(kSegmentMessages, {"a/common", "x"}));
+  std::vector<std::uint64_t> wanted;
+  for (std::uint64_t segment = 0; segment < 72; ++segment) {
+    std::vector<Said> all(kSegmentMessages, {"a/common", "x"});
+    if (segment == 0 || segment == 65 || segment == 69) {  // One pass over the index sees 64.
+      all.front().topic = "a/rare";
+      wanted.push_back(1 + segment * kSegmentMessages);
+    }
+    kit_.publish(all);
   }
   kit_.flush();
-  EXPECT_THAT(read("a/rare"), ElementsAre(1));
-  EXPECT_LT(work_, HistoryScan::kWorkMax);
+  for (const bool is_backward : {false, true}) {
+    work_ = 0;
+    EXPECT_EQ(read("a/rare", is_backward), wanted);
+    EXPECT_LT(work_, HistoryScan::kWorkMax + 64);
+  }
 }
 
 TEST_F(HistoryTest, trims_by_age_and_by_a_lower_limit_in_slices_and_leaves_no_row) {

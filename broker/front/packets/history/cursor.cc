@@ -138,6 +138,9 @@ void HistoryCursor::find_start(std::size_t index, const HistorySlice& slice) {
   began_ = std::max(began_, slice.now);
   part.slice = {.trimmed = slice.trimmed, .first = slice.first, .end = slice.end};
   part.may_jump = given == nullptr && !is_by_time;
+  if (to_seek_ > 0) {
+    part.passed = {.now = slice.now, .next = slice.end};
+  }
   part.is_at_end = sequence == (to_seek_ > 0 ? slice.first : slice.end);
   if (std::ranges::count(parts_, 0, &Part::life) > 0) {
     return;
@@ -220,19 +223,46 @@ void HistoryCursor::seek(const MaySee& may_see) {
     return;
   }
   for (auto index = next_part(); index && to_seek_ > 0; index = next_part()) {
-    to_seek_ -= may_see(pop(*index).record.topic) ? 1 : 0;
+    to_seek_ -= pass(*index, may_see) ? 1 : 0;
   }
   if (to_seek_ > 0 && !std::ranges::all_of(parts_, &Part::is_used_up)) {
     return;
   }
   phase_ = Phase::kReading;
-  for (Part& part : parts_) {
-    part = {.client_id = std::move(part.client_id),
-            .shard = part.shard,
-            .is_wanted = part.is_wanted,
-            .life = part.life,
-            .may_jump = true,
-            .serial = static_cast<std::uint16_t>(part.serial + 1U)};
+  for (std::size_t index = 0; index < parts_.size(); ++index) {
+    turn_round(index);
+  }
+}
+
+bool HistoryCursor::pass(std::size_t index, const MaySee& may_see) {
+  Part& part = parts_[index];
+  const HistorySlice::Place place = part.slice.places[part.used];
+  const Message message = pop(index);
+  if (!may_see(message.record.topic)) {
+    return false;
+  }
+  if (part.passed && part.passed->messages.size() + message.bytes.size() <= kPassedBytesMax) {
+    part.passed->places.insert(part.passed->places.begin(), place);
+    part.passed->messages.insert(0, message.bytes);
+  } else {
+    part.passed.reset();
+  }
+  return true;
+}
+
+void HistoryCursor::turn_round(std::size_t index) {
+  Part& part = parts_[index];
+  std::optional<HistorySlice> passed = std::move(part.passed);
+  part = {.client_id = std::move(part.client_id),
+          .shard = part.shard,
+          .is_wanted = part.is_wanted,
+          .life = part.life,
+          .is_at_end = passed.has_value(),
+          .may_jump = !passed,
+          .serial = static_cast<std::uint16_t>(part.serial + 1U)};
+  if (passed) {
+    part.slice = *std::move(passed);
+    note_place(index);
   }
 }
 

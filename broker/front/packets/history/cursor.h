@@ -78,6 +78,8 @@ class HistoryCursor {
  private:
   static constexpr unsigned kNumberShift = 24;  // The part and a serial number are below.
   static constexpr Duration kFirstPause = std::chrono::milliseconds(500);
+  // A part whose last messages take more than this is read again from the start that was found.
+  static constexpr std::size_t kPassedBytesMax = std::size_t{32} << 10U;
 
   enum class Phase : std::uint8_t { kCounting, kFinding, kSeeking, kReading };
   struct Part {
@@ -93,6 +95,9 @@ class HistoryCursor {
     std::uint16_t serial = 0;
     Instant asks_at = Instant::min();
     Duration pause = kFirstPause;
+    // What the way back has passed, oldest first and up to the end. It is unset if that is too
+    // much.
+    std::optional<records::HistorySlice> passed = {};
 
     [[nodiscard]] bool is_empty() const { return used == slice.places.size(); }
     [[nodiscard]] bool is_used_up() const { return !is_wanted || (is_empty() && is_at_end); }
@@ -107,6 +112,9 @@ class HistoryCursor {
   // Returns the part with the next message in this direction, unless another may still bring it.
   [[nodiscard]] std::optional<std::size_t> next_part() const;
   [[nodiscard]] Message pop(std::size_t index);
+  // Takes the next message on the way back, and returns whether it counts.
+  [[nodiscard]] bool pass(std::size_t index, const MaySee& may_see);
+  void turn_round(std::size_t index);
 
   const FrontSettings* settings_;
   std::uint64_t number_;
