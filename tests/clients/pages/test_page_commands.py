@@ -9,6 +9,7 @@ import re
 import unittest
 import urllib.parse
 
+from connectors.past import DELAYED
 from connectors.steering import SteeredCluster
 from kit.administration import PREFIX
 from kit.broker import run
@@ -108,6 +109,14 @@ def clicks_of_commands(node, definition):
         "connectors test": ["connectors", "Test", ("Node", node), "Test"],
         "connectors pause": ["connectors", "Pause"],
         "connectors resume": ["connectors", "Resume"],
+        "connectors try": ["connectors", "Try a message", "Base64",
+                           {"Topic": "out/1", "Payload": "AP8=", "User properties": '{"a": "b"}', "Select": "select 1"}, "Try", "Close"],
+        "connectors skip": ["connectors", "Skip message", {"Messages to skip, from this one on": "2"}, "Skip message"],
+        "histories list": ["history", "Add history", {"Name": "past"}, "Save"],
+        "histories read": ["history", {"Topic or filter": "telemetry/#", "Until": "-1s"}, "Show"],
+        "connectors replay": ["connectors", "Replay", {"Until": "-1s", "Topic or filter": "telemetry/#"}, "Replay"],
+        "delayed list": ["delayed", {"Topic or filter": "#"}, "Show"],
+        "delayed cancel": ["delayed", "Remove", "Remove"],
         "dead list": letters,
         "dead retry": [*letters, "Retry", first, "Retry"],
         "dead clear": [*letters, "Discard", first, "Discard"],
@@ -132,7 +141,7 @@ class PageCommandsTest(WithPage, SteeredCluster):
         return given and options <= set().union(*given)
 
     def test_every_command_has_clicks_that_send_all_its_options(self):
-        self.begin("[flapping]\nconnects_max = 2\nwindow_seconds = 3600\nban_seconds = 3600\n")
+        self.begin("[flapping]\nconnects_max = 2\nwindow_seconds = 3600\nban_seconds = 3600\n" + DELAYED)
         first, second, _ = self.nodes
         commands, clicks = dict(commands_below()), clicks_of_commands(address_of(first), json.dumps(self.options()))
         self.assertEqual(set(commands), set(clicks) | AFTER_AN_UPGRADE | IN_AN_OUTAGE)
@@ -141,6 +150,7 @@ class PageCommandsTest(WithPage, SteeredCluster):
         self.connected(second, "meter", "$share/g/a", **KEPT)
         for _ in range(3):
             self.attempt(second, "flapper")
+        self.admin.publish("$delayed/3600/later", "x", qos=1)
         self.open_page(second.ports.http, self.tokens["all"])
         self.page.run(RECORD)
         for command, (view, *steps) in clicks.items():
@@ -148,6 +158,9 @@ class PageCommandsTest(WithPage, SteeredCluster):
                 description, options = commands[command]
                 options = options.difference(OF_THE_TERMINAL, NARROWING.get(command, ()), NO_ARGUMENTS.get(command, ()))
                 route = ROUTES.get(command) or routes[description]
+                if command == "connectors skip":
+                    self.hook.answer = 500
+                    self.admin.publish("out/1", "x")
                 self.page.run(VISIT, view)
                 self.page.do(*steps)
                 self.page.wait(lambda: self.has_sent(route, options), f"{route} with {options}")

@@ -39,6 +39,7 @@ const choice = (/** @type {string} */ title, /** @type {string} */ name,
     el('label', {}, el('input', {type: 'radio', name, value, checked: value === chosen}), label)));
 
 const qos_choice = (chosen = '1') => choice('QoS', 'qos', {0: '0', 1: '1', 2: '2'}, chosen);
+const encoding_choice = () => choice('Encoding', 'encoding', {text: 'Text', base64: 'Base64'}, 'text');
 
 /** @type {(label: string, attributes?: Attributes) => HTMLButtonElement} */
 const submit_button = (label, attributes) => el('button', {class: 'primary', ...attributes}, label);

@@ -64,7 +64,7 @@ function publish_form(watching) {
     qos_choice(), checkbox('Retain', 'retain'),
     submit_button('Publish', {disabled: !may('steer')}),
     el('details', {}, el('summary', {}, 'More about the message'), el('div', {class: 'bar'},
-      choice('Encoding', 'encoding', {text: 'Text', base64: 'Base64'}, 'text'),
+      encoding_choice(),
       number_field('Expiry in seconds', 'expiry', '', {min: 0}),
       text_area('Payload of several lines, instead of the above', 'lines', '', {rows: 4}))));
 }

@@ -19,10 +19,13 @@ const test_button = (name, nodes) => dialog_button('Test', 'steer', {
 });
 
 /** @type {(one: Api.Connector) => HTMLElement} */
-const skip_button = ({name, first_id, first_topic}) => guarded_button('Skip message',
-  ['The message ', code(first_id), ' to ', code(first_topic), ' becomes a dead letter, and ',
+const skip_button = ({name, first_id, first_topic}) => dialog_button('Skip message', 'steer', {
+  text: ['The message ', code(first_id), ' to ', code(first_topic), ' becomes a dead letter, and ',
     code(name), ' goes on with the next. A retry gives it back.'],
-  () => api('POST', connector_path(name, '/skip'), {id: first_id}));
+  is_destructive: true,
+  fields: () => number_field('Messages to skip, from this one on', 'count', '1', {required: true}),
+  submit: ({count}) => api('POST', connector_path(name, '/skip'), {id: first_id, count: Number(count)}),
+});
 
 /** @type {(name: string, histories: string[]) => HTMLElement} */
 const replay_button = (name, histories) => dialog_button('Replay', 'all', {

@@ -27,16 +27,18 @@ const options_area = (options) => text_area('Options', 'options',
   `{\n${Object.entries(options).map(([name, value]) =>
     `  "${name}": ${JSON.stringify(value)}`).join(',\n')}\n}`, {rows: 12, required: true});
 
-/** @type {(name: string, text: string) => Promise<Api.Done>} */
-function store_definition(name, text) {
-  let options;
+/** @type {(text: string, what: string) => unknown} */
+function typed_object(text, what) {
   try {
-    options = JSON.parse(text);
+    return JSON.parse(text);
   } catch (error) {
-    throw new Problem(`The options must be a JSON object. ${error}`);
+    throw new Problem(`The ${what} must be a JSON object. ${error}`);
   }
-  return api('PUT', connector_path(name), {options});
 }
+
+/** @type {(name: string, text: string) => Promise<Api.Done>} */
+const store_definition = (name, text) =>
+  api('PUT', connector_path(name), {options: typed_object(text, 'options')});
 
 const define_button = (first_kind = 'webhook') => dialog_button(
   first_kind === 'history' ? 'Add history' : 'Add connector', 'all', {
@@ -100,11 +102,13 @@ async function show_trial(name) {
   const {definition} = await api('GET', connector_path(name));
   if (document.querySelector('dialog[open]')) return;
   const result = el('div', {role: 'status'});
-  const content = form(async ({topic, payload = '', select = ''}) => {
+  const content = form(async ({topic, payload = '', encoding, properties = '{}', select = ''}) => {
     patch(result);
-    patch(result, trial_result(
-      await api('POST', connector_path(name, '/try'), {topic, payload, select}, false)));
+    patch(result, trial_result(await api('POST', connector_path(name, '/try'),
+      {topic, payload, encoding, properties: typed_object(properties, 'user properties'), select},
+      false)));
   }, field('Topic', 'topic', '', {required: true}), text_area('Payload', 'payload', '', {rows: 3}),
+  encoding_choice(), field('User properties', 'properties', '', {placeholder: '{"unit": "°C"}'}),
   text_area('Select', 'select', definition.select ?? ''), result);
   content.append(el('div', {class: 'bar end'}, button('Close', () => close()), submit_button('Try')));
   const close = show_dialog(`Try a message with ${name}`,

@@ -86,14 +86,14 @@ const past_columns = (query) => [
  * @type {(query: Record<string, string>, signal: AbortSignal) => Child}
  */
 function past_of(query, signal) {
-  const {name, filter = '#', start, field} = query;
+  const {name, filter = '#', start, until, field} = query;
   const path = (/** @type {string} */ after) => about('histories', name, after, 'name');
   const table = new PagedTable('Past messages', past_columns(query), signal);
   const plot = new PastPlot();
   /** @param {Arguments} more @returns {Promise<Api.Page<Api.PastMessage>>} */
   const read = (more) =>
-    api('GET', path('/messages'), {filter, start, payload_bytes: kPastPayloadBytes, ...more});
-  const is_followed = start === 'last-100';
+    api('GET', path('/messages'), {filter, payload_bytes: kPastPayloadBytes, ...more});
+  const is_followed = start === 'last-100' && !until;
   const done = new AbortController();
   signal.addEventListener('abort', () => done.abort());
   /** @type {string | null | undefined} */
@@ -102,7 +102,7 @@ function past_of(query, signal) {
     const newest = (await read({start: 'last-1', limit: 1})).items[0];
     if (newest?.position === shown) return;
     table.load(async (page) => {
-      const answer = await read(is_followed ? {...page, limit: 1000} : page);
+      const answer = await read({start, until, ...page, ...(is_followed && {limit: 1000})});
       return is_followed && !answer.next ? {...answer, items: answer.items.reverse()} : answer;
     }, 'The history has no such message.');
     if (newest) {
@@ -110,7 +110,7 @@ function past_of(query, signal) {
       const chosen = field ?? field_to_plot(newest.message);
       const title = chosen ? `${topic}: ${chosen}` : topic;
       // The table says why a start cannot be read.
-      await api('GET', path('/plot'), {topic, field: chosen, start}).then(
+      await api('GET', path('/plot'), {topic, field: chosen, start, until}).then(
         (answer) => plot.show(title, answer), (error) => {
           if (!has_status(error, 410)) throw error;
         });
@@ -149,6 +149,7 @@ const kPastTab = {
       const chooser = form(load, menu('History', 'name', items.map((one) => one.name), query.name),
         field('Topic or filter', 'filter', query.filter, {placeholder: '#'}),
         menu('From', 'start', kPastStarts, query.start),
+        field('Until', 'until', query.until, {placeholder: '-2h or 2027-01-31T22:00:00Z'}),
         field('JSON field to plot', 'field', query.field, {placeholder: 'the first number'}),
         submit_button('Show'));
       choice_card.replaceChildren(chooser);
