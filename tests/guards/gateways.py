@@ -9,7 +9,11 @@ from kit import amqp, coap, http_door
 from kit.broker import DEADLINE_SECONDS
 from kit.reserved_ports import HOST
 
-from guards.ways import Refused, Way
+from guards.ways import Delaying, Past, Refused, Way
+
+
+def one_filter_for(topics):
+    return topics[0] if len(topics) == 1 else topics[0].rpartition("/")[0] + "/+"
 
 
 class Http(Way):
@@ -79,6 +83,24 @@ class KeyedHttp(Http):
 
     def fields(self):
         return {"Idempotency-Key": uuid.uuid4().hex}
+
+
+class PastByHttp(Http):
+    """It polls the pages of a history. A page has one filter."""
+
+    READS, TABLES, ROWS = True, Past.TABLES, Past.ROWS
+
+    def _page(self, start, **query):
+        page = self.ask("GET", "/v1/history/all", filter=self._filter, start=start, **query).json()
+        self._next = page["next"]
+        return page["messages"]
+
+    def subscribe(self, *topics, durable=False):
+        self._filter = one_filter_for(topics)
+        self._page("now")
+
+    def take(self):
+        return http_door.payload_of(self.cell.wait(lambda: self._page(self._next, max=1), "a message in the history")[0])
 
 
 class Coap(Way):
@@ -183,8 +205,7 @@ class Amqp(Way):
         return publish
 
     def subscribe(self, *topics, durable=False):
-        address = topics[0] if len(topics) == 1 else topics[0].rpartition("/")[0] + "/+"
-        self._receiver, self._last = self._connect().receiver(address, durable and "link", credit=1), None
+        self._receiver, self._last = self._connect().receiver(one_filter_for(topics), durable and "link", credit=1), None
 
     def take(self):
         if self._last:
@@ -199,3 +220,15 @@ class Amqp(Way):
     def leave(self):
         self.close()
         self._client = self._sender = None
+
+
+class DelayedByHttp(Delaying, Http):
+    pass
+
+
+class DelayedByCoap(Delaying, Coap):
+    pass
+
+
+class DelayedByAmqp(Delaying, Amqp):
+    pass

@@ -10,8 +10,9 @@ from guards import gateways, ways
 from guards.sites import USUAL, new_payload
 from guards.ways import REFUSALS, Login, Message
 
-COLUMNS = {"mqtt": [ways.Mqtt, ways.Delayed, ways.Past], "http": [gateways.Http, gateways.KeyedHttp],
-           "coap": [gateways.Coap], "amqp": [gateways.Amqp], "edge": [ways.Edge],
+COLUMNS = {"mqtt": [ways.Mqtt, ways.Delayed, ways.Past],
+           "http": [gateways.Http, gateways.KeyedHttp, gateways.DelayedByHttp, gateways.PastByHttp],
+           "coap": [gateways.Coap, gateways.DelayedByCoap], "amqp": [gateways.Amqp, gateways.DelayedByAmqp], "edge": [ways.Edge],
            "will": [ways.Will, ways.StoredWill, ways.DelayedWill], "bridge": [ways.Bridge], "connector": [ways.Connector]}
 RUN = "run"
 

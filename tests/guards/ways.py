@@ -150,14 +150,18 @@ class Mqtt(Way):
         self.client = None
 
 
-class Delayed(Mqtt):
-    """Each message waits in the shard of its topic, if only for a moment."""
+class Delaying:
+    """Goes before a driver. Each message waits in the shard of its topic, if only for a moment."""
 
     TABLES = table("delayed", messages_max=1000)
     ROWS = "^(?!levels_of|invalid_topic|full_queue|number_of_retained|bytes_of_retained|changing_a_retained)(?!.*_acl)"
 
     def prepare(self, message):
         return super().prepare(dataclasses.replace(message, topic="$delayed/0/" + message.topic))
+
+
+class Delayed(Delaying, Mqtt):
+    pass
 
 
 class Past(Mqtt):
