@@ -1,25 +1,19 @@
 #include "broker/access/address_range.h"
 
 #include <algorithm>
-#include <charconv>
 #include <vector>
 
 #include "base/encoding/split.h"
+#include "base/encoding/whole_number.h"
 
 namespace godwit::access {
 namespace {
 
 using Octets = std::vector<std::uint8_t>;
 
-std::optional<unsigned> digits_in(std::string_view text, int base) {
-  unsigned number = 0;
-  const auto [end, error] = std::from_chars(text.begin(), text.end(), number, base);
-  return error == std::errc() && end == text.end() ? std::optional(number) : std::nullopt;
-}
-
 // A leading zero is refused, because other programs read such a number as octal.
 std::optional<unsigned> decimal_up_to(unsigned max, std::string_view text) {
-  const auto number = digits_in(text, 10);
+  const auto number = whole_number<unsigned>(text, 10);
   return number && *number <= max && (text.size() == 1 || text[0] != '0') ? number : std::nullopt;
 }
 
@@ -37,7 +31,7 @@ bool append_dotted(std::string_view text, Octets& octets) {
 
 bool append_groups(std::string_view text, Octets& octets) {
   for (const std::string_view group : split(text, ':')) {
-    if (const auto number = digits_in(group, 16); number && group.size() <= 4) {
+    if (const auto number = whole_number<unsigned>(group, 16); number && group.size() <= 4) {
       octets.push_back(static_cast<std::uint8_t>(*number >> 8U));
       octets.push_back(static_cast<std::uint8_t>(*number));
     } else if (!append_dotted(group, octets)) {

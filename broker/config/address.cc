@@ -4,24 +4,16 @@
 #include <fmt/format.h>
 #include <netinet/in.h>
 
-#include <charconv>
 #include <cstring>
 #include <optional>
+
+#include "base/encoding/whole_number.h"
 
 namespace godwit::config {
 namespace {
 
 constexpr std::string_view kForm =
     "is not an address to bind to; write 127.0.0.1:1883, [::1]:1883, localhost:1883 or *:1883";
-
-std::optional<std::uint16_t> parse_port(std::string_view text) {
-  std::uint16_t port = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), port);
-  if (error != std::errc{} || end != text.data() + text.size()) {
-    return std::nullopt;
-  }
-  return port;
-}
 
 std::optional<BindAddress> parse_ipv4(const std::string& ip, std::uint16_t port) {
   in_addr address{};
@@ -48,7 +40,7 @@ Result<std::vector<BindAddress>> parse_bind(std::string_view text) {
   if (colon == std::string_view::npos) {
     return refused();
   }
-  const std::optional<std::uint16_t> port = parse_port(text.substr(colon + 1));
+  const std::optional<std::uint16_t> port = whole_number<std::uint16_t>(text.substr(colon + 1));
   if (!port.has_value()) {
     return refused();
   }

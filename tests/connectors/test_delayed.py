@@ -105,7 +105,8 @@ class Administration(SteeredNode):
         self.assertEqual([one["message"]["topic"] for one in items], [f"cmd/{number}" for number in range(11, -1, -1)])
         [one] = self.admin.items("/delayed", filter="cmd/3")
         self.admin.call("DELETE", "/delayed/{id}", id=one["id"])
-        self.assertEqual([self.admin.problem("DELETE", "/delayed/{id}", id=given).status for given in (one["id"], "x", "999-1")], [404, 400, 400])
+        self.assertEqual([self.admin.problem("DELETE", "/delayed/{id}", id=given).status for given in (one["id"], "x", "999-1", "0-", "0-" + "9" * 20)],
+                         [404, 400, 400, 400, 400])
         self.assertEqual(self.admin.problem("POST", "/publish", topic="$delayed/soon/a", payload="x").status, 409)
         self.godwit.kill()
         self.godwit.start()

@@ -1,10 +1,10 @@
 #include "broker/access/passwords/scram_verifier.h"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include "base/encoding/base64.h"
+#include "base/encoding/whole_number.h"
 
 namespace godwit::access {
 namespace {
@@ -25,13 +25,8 @@ std::optional<std::string_view> take_until(std::string_view& text, char end) {
 }
 
 std::optional<std::uint32_t> read_iterations(std::string_view text) {
-  std::uint32_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc{} || end != text.data() + text.size() || value < kScramIterationsMin ||
-      value > kScramIterationsMax) {
-    return std::nullopt;
-  }
-  return value;
+  const auto value = whole_number<std::uint32_t>(text);
+  return value >= kScramIterationsMin && value <= kScramIterationsMax ? value : std::nullopt;
 }
 
 std::optional<Digest256> read_digest(std::string_view text) {

@@ -5,10 +5,10 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 
 #include "base/encoding/percent.h"
 #include "base/encoding/split.h"
+#include "base/encoding/whole_number.h"
 #include "broker/admin/agent/json_values.h"
 #include "broker/http/parts.h"
 #include "broker/mqtt/text/topic.h"
@@ -30,10 +30,8 @@ std::optional<std::string> normal_host(std::string_view text) {
 
 // Gives a text of the target the type that it would have in a body.
 Json typed_argument(const Parameter& parameter, const std::string& text) {
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (parameter.type == Type::kNumber && error == std::errc() && end == text.data() + text.size()) {
-    return number;
+  if (const auto number = whole_number(text); number && parameter.type == Type::kNumber) {
+    return *number;
   }
   if (const auto flag = http::flag_in(text); flag && parameter.type == Type::kFlag) {
     return *flag;

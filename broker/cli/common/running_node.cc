@@ -3,12 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <cstdio>
 #include <thread>
 #include <utility>
 
 #include "base/encoding/plain_text.h"
+#include "base/encoding/whole_number.h"
 #include "base/os/exit_code.h"
 #include "base/os/user_file.h"
 #include "broker/admin/api/route.h"
@@ -44,10 +44,9 @@ Result<net::HttpEndpoint> endpoint_of(const RemoteNode& remote) {
   const std::string_view address = remote.address;
   const bool is_url = address.starts_with("http://") || address.starts_with("https://");
   net::ServerAddress server{.host = std::string(peer::host_of(address))};
-  const std::string_view port = address.substr(address.rfind(':') + 1);
-  const auto [end, error] = std::from_chars(port.begin(), port.end(), server.port);
-  const bool is_address = is_one_word(server.host) && server.host.find('/') == std::string::npos &&
-                          error == std::errc() && end == port.end() && server.port != 0;
+  server.port = whole_number<std::uint16_t>(address.substr(address.rfind(':') + 1)).value_or(0);
+  const bool is_address =
+      is_one_word(server.host) && server.host.find('/') == std::string::npos && server.port != 0;
   if (!(is_url || is_address) || !is_one_word(address) || address.ends_with("://") ||
       address.find_first_of("?#@") != std::string_view::npos) {
     return fail(

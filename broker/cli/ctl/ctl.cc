@@ -3,13 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <cstdio>
 
 #include "base/encoding/base64.h"
 #include "base/encoding/percent.h"
 #include "base/encoding/plain_text.h"
 #include "base/encoding/split.h"
+#include "base/encoding/whole_number.h"
 #include "base/os/user_file.h"
 #include "broker/admin/api/api.h"
 #include "broker/cli/common/ask_password.h"
@@ -28,12 +28,6 @@ using Arguments = std::map<std::string, std::string>;
 
 bool takes(const admin::Route& route, std::string_view name) {
   return std::ranges::count(route.parameters, name, &admin::Parameter::name) > 0;
-}
-
-std::optional<std::uint64_t> whole_number_in(std::string_view text) {
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(text.begin(), text.end(), number);
-  return error == std::errc() && end == text.end() ? std::optional(number) : std::nullopt;
 }
 
 // Adds the password, the options or the payload, which may come from standard input.
@@ -109,7 +103,7 @@ Result<admin::Json, ApiFailure> send_route(const RunningNode& node, const admin:
       body[name] = admin::parse_json(text).value_or(admin::Json(text));
     } else if (parameter.type == kFlag) {
       body[name] = text == "true";
-    } else if (const auto number = whole_number_in(text); number && parameter.type == kNumber) {
+    } else if (const auto number = whole_number(text); number && parameter.type == kNumber) {
       body[name] = *number;
     } else {
       body[name] = text;
@@ -155,7 +149,7 @@ class Listing {
 void print_pages(const RunningNode& node, const CtlCommand& command, Arguments arguments,
                  Console& console) {
   constexpr std::uint64_t kPageMax = 1'000;
-  const auto given = whole_number_in(arguments.emplace("limit", "100").first->second);
+  const auto given = whole_number(arguments.emplace("limit", "100").first->second);
   if (!given) {
     return console.fail_with({"--limit: must be a whole number", 400});
   }

@@ -2,9 +2,8 @@
 
 #include <fmt/format.h>
 
-#include <charconv>
-
 #include "base/encoding/percent.h"
+#include "base/encoding/whole_number.h"
 
 namespace godwit::cli {
 namespace {
@@ -55,11 +54,8 @@ bool read_host(std::string_view text, ClientUrl& url) {
   if (url.host.empty() || rest.empty()) {
     return !url.host.empty();
   }
-  std::uint16_t port = 0;
-  const char* last = rest.data() + rest.size();
-  const auto [end, error] = std::from_chars(rest.data() + 1, last, port);
-  url.port = port;
-  return rest[0] == ':' && error == std::errc{} && end == last && port != 0;
+  url.port = whole_number<std::uint16_t>(rest.substr(1)).value_or(0);
+  return rest[0] == ':' && url.port != 0;
 }
 
 }  // namespace

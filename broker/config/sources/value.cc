@@ -4,12 +4,12 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <filesystem>
 #include <limits>
 #include <nlohmann/json.hpp>
 
 #include "base/encoding/plain_text.h"
+#include "base/encoding/whole_number.h"
 #include "broker/config/address.h"
 #include "broker/mqtt/text/utf8.h"
 
@@ -206,12 +206,7 @@ std::string shown(std::string_view text) {
 }  // namespace
 
 std::optional<std::int64_t> parse_integer(std::string_view text) {
-  std::int64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (text.empty() || error != std::errc{} || end != text.data() + text.size()) {
-    return std::nullopt;
-  }
-  return number;
+  return whole_number<std::int64_t>(text);
 }
 
 Result<OptionValue> to_option_value(const Option& option, const Setting& setting) {

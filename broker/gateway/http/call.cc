@@ -3,12 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include "base/encoding/base64.h"
 #include "base/encoding/percent.h"
 #include "base/encoding/split.h"
+#include "base/encoding/whole_number.h"
 #include "broker/gateway/http/limits.h"
 #include "broker/http/parts.h"
 #include "broker/mqtt/codec/properties.h"
@@ -31,8 +31,9 @@ Flaw flaw_of(std::optional<mqtt::TopicError> error) {
 }
 
 Flaw read_number(std::string_view text, std::uint32_t min, std::uint32_t max, std::uint32_t& to) {
-  const auto [end, error] = std::from_chars(text.begin(), text.end(), to);
-  const bool is_valid = error == std::errc() && end == text.end() && to >= min && to <= max;
+  const auto number = whole_number<std::uint32_t>(text);
+  const bool is_valid = number && *number >= min && *number <= max;
+  to = number.value_or(to);
   return is_valid ? Flaw() : fmt::format("must be a number from {} to {}", min, max);
 }
 

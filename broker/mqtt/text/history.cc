@@ -2,23 +2,17 @@
 
 #include <fmt/format.h>
 
-#include <charconv>
 #include <chrono>
 #include <utility>
 
 #include "base/encoding/split.h"
+#include "base/encoding/whole_number.h"
 #include "broker/mqtt/text/part.h"
 
 namespace godwit::mqtt {
 namespace {
 
 constexpr std::uint64_t kMillisecondsMax = 253'402'300'799'999;  // The end of the year 9999.
-
-std::optional<std::uint64_t> whole_number(std::string_view text, int base = 10) {
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(text.begin(), text.end(), number, base);
-  return error == std::errc() && end == text.end() ? std::optional(number) : std::nullopt;
-}
 
 std::optional<HistoryTime> age_of(std::string_view text) {
   constexpr std::string_view kUnits = "smhd";

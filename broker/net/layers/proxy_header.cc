@@ -5,8 +5,9 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cstdint>
+
+#include "base/encoding/whole_number.h"
 
 namespace godwit::net {
 namespace {
@@ -41,13 +42,7 @@ std::string with_port(int family, const void* address, std::uint16_t port) {
 
 // Accepts only digits without a leading zero, as the specification requires.
 std::optional<std::uint16_t> parse_port(std::string_view text) {
-  std::uint16_t port = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), port);
-  const bool canonical = !text.empty() && (text.size() == 1 || text.front() != '0');
-  if (!canonical || error != std::errc{} || end != text.data() + text.size()) {
-    return std::nullopt;
-  }
-  return port;
+  return text.size() > 1 && text.front() == '0' ? std::nullopt : whole_number<std::uint16_t>(text);
 }
 
 std::optional<std::string> parse_address(int family, std::string_view ip, std::string_view port) {

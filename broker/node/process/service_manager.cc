@@ -8,10 +8,11 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <charconv>
 #include <chrono>
 #include <cstdint>
 #include <system_error>
+
+#include "base/encoding/whole_number.h"
 
 namespace godwit::node {
 namespace {
@@ -38,10 +39,9 @@ std::optional<Duration> alive_period_of(const config::Environment& environment) 
   if (!watched.empty() && watched != std::to_string(::getpid())) {
     return std::nullopt;
   }
-  const std::string_view text = manager_variable(environment, "WATCHDOG_USEC");
-  std::int64_t timeout = 0;
-  const auto [rest, error] = std::from_chars(text.data(), text.data() + text.size(), timeout);
-  if (error != std::errc() || rest != text.data() + text.size() || timeout <= 0) {
+  const std::int64_t timeout =
+      whole_number<std::int64_t>(manager_variable(environment, "WATCHDOG_USEC")).value_or(0);
+  if (timeout <= 0) {
     return std::nullopt;
   }
   const std::chrono::microseconds period(timeout / kSignsPerWatchdogTimeout);

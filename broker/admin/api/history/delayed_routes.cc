@@ -2,9 +2,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 
+#include "base/encoding/whole_number.h"
 #include "broker/admin/api/cluster/shard_reader.h"
 #include "broker/connector/field.h"
 
@@ -75,12 +75,10 @@ Outcome<Page<DelayedMessage>> list_delayed(const Call& call) {
 Outcome<Done> cancel_delayed(const Call& call) {
   constexpr Duration kRepeatTime = std::chrono::seconds(1);
   const std::string id = call.text("id");
-  const char* const end = id.data() + id.size();
-  std::uint16_t shard = UINT16_MAX;
-  std::uint64_t number = 0;
-  const char* const dash = std::from_chars(id.data(), end, shard).ptr;
-  if (dash == end || *dash != '-' || std::from_chars(dash + 1, end, number).ptr != end ||
-      shard >= call.host().shape().shard_count) {
+  const std::size_t dash = id.find('-');
+  const std::uint16_t shard = whole_number<std::uint16_t>(id.substr(0, dash)).value_or(UINT16_MAX);
+  const std::uint64_t number = whole_number(id.substr(dash + 1)).value_or(0);
+  if (dash == std::string::npos || number == 0 || shard >= call.host().shape().shard_count) {
     return problem(kInvalid,
                    "An id is two numbers with a dash, as `godwit ctl delayed list` has it.");
   }

@@ -4,10 +4,10 @@
 
 #include <algorithm>
 #include <bit>
-#include <charconv>
 #include <vector>
 
 #include "base/encoding/big_endian.h"
+#include "base/encoding/whole_number.h"
 
 namespace godwit::rabbitmq {
 namespace {
@@ -21,13 +21,6 @@ constexpr std::uint32_t kExpirySecondsMax = UINT32_MAX / 1000;
 bool may_be_header(std::string_view name) {
   return !name.empty() && name.size() <= kShortTextBytesMax && name != "CC" && name != "BCC" &&
          !name.starts_with("x-");
-}
-
-std::optional<std::uint64_t> whole_number(std::string_view text) {
-  std::uint64_t number = 0;
-  const auto [past, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return error == std::errc() && past == text.data() + text.size() ? std::optional(number)
-                                                                   : std::nullopt;
 }
 
 template <class Number>

@@ -1,10 +1,10 @@
 // Translates a message of MQTT into one of AMQP. Any MQTT client can set the user properties that
 // stand for fields, so a value that does not fit its type stays text or bytes.
 #include <algorithm>
-#include <charconv>
 #include <utility>
 #include <vector>
 
+#include "base/encoding/whole_number.h"
 #include "broker/gateway/amqp/common/settings.h"
 #include "broker/gateway/amqp/wire/message.h"
 #include "broker/gateway/amqp/wire/value.h"
@@ -38,13 +38,6 @@ std::vector<TextPair> distinct_pairs(mqtt::PropertiesView properties) {
     }
   }
   return pairs;
-}
-
-std::optional<std::uint64_t> whole_number(std::string_view text, int base) {
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number, base);
-  return error == std::errc() && end == text.data() + text.size() ? std::optional(number)
-                                                                  : std::nullopt;
 }
 
 std::optional<std::string> bytes_of_hex(std::string_view text) {
