@@ -26,8 +26,9 @@ struct Outgoing {
   std::string_view id;
   // This place in the queue rises within Port::life. A message that was not queued has 0.
   std::uint64_t sequence = 0;
-  std::uint64_t time_milliseconds = 0;  // The broker took the message then, counted from 1970.
-  std::uint64_t ticket = 0;             // By this number the port finds the message.
+  std::uint64_t time_milliseconds = 0;    // The broker took the message then, counted from 1970.
+  std::uint64_t queued_milliseconds = 0;  // It got its sequence then, which is later in a replay.
+  std::uint64_t ticket = 0;               // By this number the port finds the message.
   std::span<const Column> columns = {};
   bool needs_answer = true;  // If false, a bridge sends it at QoS 0.
   // It is tried out of turn, to tell a bad message from a bad target (session/inquiry.h).

@@ -10,6 +10,7 @@ import unittest.mock
 
 from connectors.harness import ConnectorTest, connector, example
 from connectors.kills import KillsOut
+from connectors.past import history
 from connectors.proxy import Proxy, Server
 from connectors.targets.postgresql import PASSWORD, Postgresql
 from connectors.traffic import numbered
@@ -230,6 +231,24 @@ class ExactlyOnce(PostgresqlTest):
         self.godwit.configure(self.config(batch_messages_max=2))  # Messages of one time then fall into several batches.
         self.godwit.start().publish(numbered(range(50, 70)))
         self.expect(range(70))
+
+    def test_a_replay_writes_the_rows_again_with_their_times_also_on_a_disk_snapshot(self):
+        self.start(history(), statement="insert into readings (id, time, value) values ($1, $2, $3)", parameters=["id", "time", "payload"])
+        self.godwit.expect_status("week", is_subscribed=True)
+        self.godwit.publish(numbered(range(10)))
+        self.godwit.expect_status("db", delivered=10)
+        self.godwit.stop()
+        copy = shutil.copytree(self.folder, self.make_folder() / "copy")
+        self.godwit.start().publish(numbered(range(10, 30)))
+        self.expect(range(30))
+        self.godwit.stop()
+        shutil.rmtree(self.folder)
+        copy.rename(self.folder)
+        self.godwit.start().wait_until_up("db")
+        self.command("ctl", "connectors", "replay", "db", "week")  # They get sequences that the table has passed.
+        self.godwit.expect_status("db", delivered=20)
+        self.assertEqual(self.numbers(), [*range(30), *range(10)])
+        self.assertEqual(self.sql("select count(distinct id), count(distinct (time, value)) from readings"), "40|30")
 
 
 class Faults(PostgresqlTest):

@@ -23,10 +23,11 @@ Window::Held* Window::add(const mqtt::Publish& publish, std::string_view name,
   held.was_qos0 = place.was_qos0;
   // The time tells messages apart whose sequence comes twice, after a disk was rolled back.
   held.id =
-      fmt::format("{}-{}-{}", name, place.time_milliseconds, is_queued ? place.sequence : ticket);
+      fmt::format("{}-{}-{}", name, place.queued_milliseconds, is_queued ? place.sequence : ticket);
   held.view = {.id = held.id,
                .sequence = place.sequence,
                .time_milliseconds = place.time_milliseconds,
+               .queued_milliseconds = place.queued_milliseconds,
                .ticket = ticket};
   if (!is_queued) {
     ++qos0_messages_;

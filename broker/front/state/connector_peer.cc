@@ -57,8 +57,8 @@ mqtt::PropertiesView with_place(mqtt::PropertiesView properties,
   const mqtt::QueuePlace place{
       delivered.delivery.sequence.value(),
       records::to_milliseconds(record.first_time.value_or(delivered.delivery.time)),
-      static_cast<std::uint64_t>(std::max<std::int64_t>(0, delivered.age.count())),
-      record.was_qos0};
+      static_cast<std::uint64_t>(std::max<std::int64_t>(0, delivered.age.count())), record.was_qos0,
+      records::to_milliseconds(delivered.delivery.time)};
   buffer.clear();
   append(buffer, properties.raw());
   mqtt::PropertiesWriter(buffer).pair({}, place.text());

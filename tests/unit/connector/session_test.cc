@@ -35,7 +35,8 @@ class ConnectorSession : public testing::Test, private Clock {
   void give(std::uint16_t sequence, std::string_view topic = "t",
             std::uint64_t age_milliseconds = 0) {
     Bytes place;
-    mqtt::PropertiesWriter(place).pair({}, mqtt::QueuePlace{sequence, 77, age_milliseconds}.text());
+    mqtt::PropertiesWriter(place).pair(
+        {}, mqtt::QueuePlace{sequence, 77, age_milliseconds, false, 77}.text());
     receive(mqtt::Publish{.topic = mqtt::TopicName::from_checked(topic),
                           .properties = mqtt::PropertiesView::from_checked(place),
                           .packet_id = mqtt::PacketId(sequence),

@@ -18,13 +18,13 @@ struct Position {
   // A data directory that was rolled back gives old sequences to new messages, but not old times.
   [[nodiscard]] bool covers(const connector::Outgoing& message) const {
     return message.sequence != 0 && message.sequence <= sequence &&
-           message.time_milliseconds <= time_milliseconds;
+           message.queued_milliseconds <= time_milliseconds;
   }
   // The sequence then falls. If it stayed, it would cover the next message of the same time.
   void pass(const connector::Outgoing& message) {
     if (message.sequence != 0) {
       sequence = message.sequence;
-      time_milliseconds = std::max(time_milliseconds, message.time_milliseconds);
+      time_milliseconds = std::max(time_milliseconds, message.queued_milliseconds);
     }
   }
 };
