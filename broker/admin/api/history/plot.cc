@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/encoding/split.h"
+#include "base/encoding/whole_number.h"
 #include "broker/admin/json.h"
 
 namespace godwit::admin {
@@ -26,9 +27,8 @@ const Json* member_of_json(const Json& json, std::string_view name) {
     const auto found = json.find(std::string(name));
     return found == json.end() ? nullptr : &*found;
   }
-  std::size_t index = SIZE_MAX;
-  const bool is_index = std::from_chars(name.begin(), name.end(), index).ptr == name.end();
-  return json.is_array() && is_index && index < json.size() ? &json[index] : nullptr;
+  const std::size_t index = whole_number<std::size_t>(name).value_or(SIZE_MAX);
+  return json.is_array() && index < json.size() ? &json[index] : nullptr;
 }
 
 }  // namespace
