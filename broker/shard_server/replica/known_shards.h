@@ -81,7 +81,13 @@ class KnownShard {
   [[nodiscard]] records::DelayedUse delayed_use() const {
     return follows_outline() ? delayed_ : replica_->shard().wills().delayed_use();
   }
-  void hear(records::DelayedUse delayed) { delayed_ = delayed; }
+  // Takes the news in a lease. `asked` is the time of its request, if that is still known.
+  void hear(const records::Lease& lease, std::optional<Instant> asked, Instant now) {
+    delayed_ = lease.delayed;
+    if (asked && !follows_outline()) {
+      replica_->hear_time(lease, *asked, now);
+    }
+  }
 
  private:
   const ShardId id_;

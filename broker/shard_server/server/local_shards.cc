@@ -143,12 +143,6 @@ void LocalShards::saved(ShardId shard) {
   (holds(shard) ? at(shard) : *std::ranges::find(hidden_, shard, &LocalShard::id)).replica->saved();
 }
 
-void LocalShards::hear_time(const records::Lease& lease, Instant asked) {
-  if (holds(lease.shard)) {
-    by_shard_[lease.shard.value()]->replica->hear_time(lease, asked, now());
-  }
-}
-
 void LocalShards::set_traces(const std::shared_ptr<const session::Traces>& traces) {
   for (const auto* some : {&all_, &hidden_}) {
     for (const LocalShard& local : *some) {

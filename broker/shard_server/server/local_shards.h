@@ -106,8 +106,6 @@ class LocalShards {
   void set_held(ShardId shard, bool is_held);
   // Notes a finished write of a state, whose replica may be given up by now.
   void saved(ShardId shard);
-  // Sets the clock of the lease's shard, if it has a replica here. The shard does not become busy.
-  void hear_time(const records::Lease& lease, Instant asked);
   void set_traces(const std::shared_ptr<const session::Traces>& traces);
 
   [[nodiscard]] const ServerIdentity& identity() const { return identity_; }

@@ -331,10 +331,7 @@ void LeaseExchange::hear(NodeId from, const records::Lease& lease) {
   if (known == nullptr) {
     return;
   }
-  known->hear(lease.delayed);
-  if (const auto asked = held_.asked_at(from, lease.request)) {
-    shards_.hear_time(lease, *asked);
-  }
+  known->hear(lease, held_.asked_at(from, lease.request), shards_.now());
   held_.renewed(from, lease, shards_.now());
   if (held_.may_own(lease.shard, shards_.now())) {
     known->client().set_down(false, router_.to_fronts());
