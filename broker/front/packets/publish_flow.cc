@@ -37,6 +37,16 @@ Acceptance::Question question_of(const SessionSlot& slot, const mqtt::Publish& p
                          : std::nullopt};
 }
 
+void note_own_retained(const PublishFlow::Needs& needs, SessionSlot& slot,
+                       const mqtt::Publish& publish) {
+  if (needs.settings.shards.is_clustered) {
+    slot.in_shard->has_retained = true;
+  }
+  if (slot.retained_reads != nullptr) {
+    needs.retained.saw_live(slot, publish);  // Even if No Local hides it from this client.
+  }
+}
+
 }  // namespace
 
 [[gnu::flatten]] void PublishFlow::receive(Connection& connection, const mqtt::Frame& frame,
@@ -48,16 +58,12 @@ Acceptance::Question question_of(const SessionSlot& slot, const mqtt::Publish& p
     return;
   }
   const bool has_alias = packet->topic_alias != 0;
-  if (has_alias) {
-    const ReasonCode fault = resolve_alias(connection, *packet);
-    if (fault != ReasonCode::kSuccess) {
-      needs_.lifecycle.disconnect(connection, fault);
-      return;
-    }
+  ReasonCode fault = has_alias ? resolve_alias(connection, *packet) : ReasonCode::kSuccess;
+  if (fault == ReasonCode::kSuccess) {
+    fault = check_offers(needs_.settings.offers, *packet);
   }
-  const ReasonCode not_offered = check_offers(needs_.settings.offers, *packet);
-  if (not_offered != ReasonCode::kSuccess) {
-    needs_.lifecycle.disconnect(connection, not_offered);
+  if (fault != ReasonCode::kSuccess) {
+    needs_.lifecycle.disconnect(connection, fault);
     return;
   }
   needs_.probe.publish_received(packet->qos);
@@ -95,11 +101,8 @@ Acceptance::Question question_of(const SessionSlot& slot, const mqtt::Publish& p
   if (verdict != Verdict::kAccept && refuse_at_limit(connection, *packet, verdict)) {
     return;
   }
-  if (packet->retain && needs_.settings.shards.is_clustered) {
-    slot.in_shard->has_retained = true;
-  }
-  if (packet->retain && slot.retained_reads != nullptr) {
-    needs_.retained.saw_live(slot, *packet);  // Even if No Local hides it from this client.
+  if (packet->retain) {
+    note_own_retained(needs_, slot, *packet);
   }
   if (packet->qos == Qos::kExactlyOnce && !note_qos2(connection, packet->packet_id)) {
     return;

@@ -92,26 +92,31 @@ void Histories::drop_index(DurableSession& history) {
 
 void Histories::flush() {
   for (DurableSession* one : needs_.sessions.connectors()) {
-    std::uint32_t& segment = one->row.history.indexed_until;
-    for (; one->is_history() && segment < one->row.next_sequence.value() / kSegmentMessages;
-         ++segment) {
-      const std::uint64_t first = std::max(segment * kSegmentMessages, one->first_kept());
-      const auto rows =
-          one->queue.peek_from(needs_.sessions.store_of(*one), records::QueueSequence(first),
-                               kSegmentMessages - first % kSegmentMessages);
-      if (!rows) {
-        break;  // Reads scan a segment without an index, and report the damage.
-      }
-      std::uint8_t bucket = 0;
-      for (Bytes& row : index_rows_of(*rows)) {
-        if (!row.empty()) {
-          needs_.writer.put(storage::Table::kQueue, needs_.keys.index(one->number, bucket, segment),
-                            std::move(row));
-        }
-        ++bucket;
-      }
-      needs_.sessions.touch(*one);
+    if (one->is_history()) {
+      index(*one);
     }
+  }
+}
+
+void Histories::index(DurableSession& history) {
+  std::uint32_t& segment = history.row.history.indexed_until;
+  for (; segment < history.row.next_sequence.value() / kSegmentMessages; ++segment) {
+    const std::uint64_t first = std::max(segment * kSegmentMessages, history.first_kept());
+    const auto rows =
+        history.queue.peek_from(needs_.sessions.store_of(history), records::QueueSequence(first),
+                                kSegmentMessages - first % kSegmentMessages);
+    if (!rows) {
+      break;  // Reads scan a segment without an index, and report the damage.
+    }
+    std::uint8_t bucket = 0;
+    for (Bytes& row : index_rows_of(*rows)) {
+      if (!row.empty()) {
+        needs_.writer.put(storage::Table::kQueue,
+                          needs_.keys.index(history.number, bucket, segment), std::move(row));
+      }
+      ++bucket;
+    }
+    needs_.sessions.touch(history);
   }
 }
 

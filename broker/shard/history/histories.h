@@ -35,6 +35,7 @@ class Histories {
  private:
   [[nodiscard]] static bool is_too_large(const DurableSession& history);
   void trim(DurableSession& history, std::size_t count);
+  void index(DurableSession& history);
 
   Needs needs_;
 };

@@ -67,7 +67,7 @@ Result<records::HistorySlice> HistoryScan::run(std::int64_t work_max) {
   while (!is_done()) {
     const std::uint64_t segment = (slice_.next - (is_backward() ? 1 : 0)) / kSegmentMessages;
     const SegmentBits bits = candidates_in(static_cast<std::uint32_t>(segment));
-    if (bits == SegmentBits()) {
+    if (count_of(bits) == 0) {
       slice_.next = std::clamp((segment + (is_backward() ? 0 : 1)) * kSegmentMessages, slice_.first,
                                slice_.end);
       continue;
@@ -181,12 +181,13 @@ void HistoryScan::take_word(std::uint64_t base, std::uint64_t bits) {
       std::ranges::reverse(rows);
     }
     for (const records::QueueRow& row : rows) {
-      if ((bits >> (row.sequence.value() - base) & 1U) != 0) {
-        take(row);
-        slice_.next = row.sequence.value() + (is_backward() ? 0 : 1);
-        if (is_done()) {
-          return;
-        }
+      if ((bits >> (row.sequence.value() - base) & 1U) == 0) {
+        continue;
+      }
+      take(row);
+      slice_.next = row.sequence.value() + (is_backward() ? 0 : 1);
+      if (is_done()) {
+        return;
       }
     }
   }

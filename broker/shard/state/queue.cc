@@ -110,23 +110,23 @@ std::optional<std::vector<QueueRow>> Queue::peek_from(const QueueStore& store,
     // A key has the first sequence of its page, and sequences may have gaps.
     const std::uint64_t back_max = from.value() - head_.page.value();
     bool has_begun = false;
+    const auto take_page = [&](ByteView key, ByteView value) {
+      has_begun = has_begun || records::sequence_of(key) <= from;
+      if (has_begun) {
+        auto page = records::decode_page(value, records::sequence_of(key)).value_or(QueuePage());
+        is_read = is_read && !page.empty();
+        take(std::make_move_iterator(page.begin()), std::make_move_iterator(page.end()));
+      }
+      return has_begun && is_read && rows.size() < count;
+    };
     for (std::uint64_t back = std::min<std::uint64_t>(kPageRowsMax, back_max); !has_begun;
          back += std::min(back, back_max - back)) {
       has_begun = back == back_max;
       const Bytes first =
           store.keys.page(store.session, records::QueueSequence(from.value() - back));
-      store.reader.read_while(
-          Table::kQueue, storage::with_prefix_from(store.keys.pages(store.session), first),
-          [&](ByteView key, ByteView value) {
-            has_begun = has_begun || records::sequence_of(key) <= from;
-            if (has_begun) {
-              auto page =
-                  records::decode_page(value, records::sequence_of(key)).value_or(QueuePage());
-              is_read = is_read && !page.empty();
-              take(std::make_move_iterator(page.begin()), std::make_move_iterator(page.end()));
-            }
-            return has_begun && is_read && rows.size() < count;
-          });
+      store.reader.read_while(Table::kQueue,
+                              storage::with_prefix_from(store.keys.pages(store.session), first),
+                              take_page);
     }
   }
   take(std::ranges::lower_bound(unwritten_, from, {}, &QueueRow::sequence), unwritten_.end());

@@ -207,7 +207,7 @@ Outcome<std::uint64_t> discard_part(const Call& call, const std::string& id) {
 Outcome<std::uint64_t> discard_backlog(const Call& call, std::size_t parts) {
   std::uint64_t sum = 0;
   for (auto index = static_cast<std::uint8_t>(std::max<std::size_t>(parts, 1)); index-- > 0;) {
-    const auto discarded = discard_part(call, session_of_part(call, call.text("name"), index));
+    auto discarded = discard_part(call, session_of_part(call, call.text("name"), index));
     if (!discarded) {
       return discarded;
     }
@@ -297,8 +297,7 @@ Outcome<ConnectorRemoved> remove_connector(const Call& call) {
   }
   const auto heard = seen ? require_storage_answers(call, seen->missing) : fail(seen.error());
   const auto unpaused = heard ? store_connector_record(call, kPauseRecord, std::nullopt) : heard;
-  const auto discarded =
-      unpaused ? discard_backlog(call, seen->parts.size()) : fail(unpaused.error());
+  auto discarded = unpaused ? discard_backlog(call, seen->parts.size()) : fail(unpaused.error());
   if (!discarded) {
     return fail(discarded.error());
   }

@@ -24,6 +24,7 @@ struct DelayedCursor {
   std::uint64_t due = 0;
   std::uint32_t shard = 0;
   std::uint64_t number = 0;
+  // NOLINTNEXTLINE(modernize-use-nullptr): as in StrongId.
   friend auto operator<=>(const DelayedCursor&, const DelayedCursor&) = default;
 };
 GODWIT_FIELDS(DelayedCursor, due, shard, number);
