@@ -79,6 +79,9 @@ void disconnect(Parts& parts, Connection* connection) {
 // without a version was routed, a new subscriber may have missed both the live and the retained
 // message. The publisher is then disconnected without an acknowledgement, so that it resends.
 void stored(Parts& parts, const PendingRetained::Write& write, Instant now, bool is_extended) {
+  if (write.waiter.kind == ShardWaiter::Kind::kReceive) {
+    parts.durable.receive_ended(records::ConnectionNumber(write.waiter.number), false);
+  }
   if (write.waiter.kind != ShardWaiter::Kind::kPublish) {
     return;
   }
@@ -168,6 +171,9 @@ void done(Parts& parts, ShardWaiter waiter, Instant now, bool is_extended = fals
     case ShardWaiter::Kind::kRenewal:
       parts.auth_flow.stored(parts.connections.find(records::ConnectionNumber(waiter.number)));
       break;
+    case ShardWaiter::Kind::kReceive:
+      parts.durable.receive_ended(records::ConnectionNumber(waiter.number), false);
+      break;
     case ShardWaiter::Kind::kOpen:  // The Opened event carries the result.
     case ShardWaiter::Kind::kGroup:
     case ShardWaiter::Kind::kSession:
@@ -186,13 +192,13 @@ void publish_refused(Parts& parts, std::uint64_t pending_ack) {
 
 // Handles a request that has failed or whose outcome is unknown. Only committed work is
 // acknowledged, so a client that waits for an acknowledgement is disconnected and can retry.
-void refused(Parts& parts, ShardWaiter waiter, Instant now) {
+void refused(Parts& parts, ShardWaiter waiter, records::Refusal reason, Instant now) {
   switch (waiter.kind) {
     case ShardWaiter::Kind::kPublish:
       publish_refused(parts, waiter.number);
       break;
     case ShardWaiter::Kind::kRetainedStored:
-      refused(parts, parts.pending_retained.end(waiter.number).waiter, now);
+      refused(parts, parts.pending_retained.end(waiter.number).waiter, reason, now);
       break;
     case ShardWaiter::Kind::kOpen:
       parts.session_opens.refused(records::ConnectionNumber(waiter.number),
@@ -201,6 +207,12 @@ void refused(Parts& parts, ShardWaiter waiter, Instant now) {
     case ShardWaiter::Kind::kSubscribe:
       parts.subscribe_replies.not_committed(waiter.number);
       break;
+    case ShardWaiter::Kind::kReceive:
+      if (reason == records::Refusal::kBusy) {
+        parts.durable.receive_ended(records::ConnectionNumber(waiter.number), true);
+        break;
+      }
+      [[fallthrough]];
     case ShardWaiter::Kind::kRenewal:
     case ShardWaiter::Kind::kSession:
       disconnect(parts, parts.connections.find(records::ConnectionNumber(waiter.number)));
@@ -319,7 +331,7 @@ struct TakeAnswer {
     if (waiter.kind == ShardWaiter::Kind::kEarly && answer.reason != records::Refusal::kBusy) {
       parts.probe.message_dropped(DropReason::kNotStored);
     }
-    refused(parts, waiter, now);
+    refused(parts, waiter, answer.reason, now);
   }
   void operator()(const records::Told& told) const {
     std::visit(TakeEvent{parts, told.shard, now}, told.event);

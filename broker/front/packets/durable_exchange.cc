@@ -49,6 +49,11 @@ ShardWaiter DurableExchange::waiter_of(const Connection& connection) const {
   return {ShardWaiter::Kind::kSession, number_of(needs_.settings.self, connection.id).value()};
 }
 
+ShardWaiter DurableExchange::begin_receive(const Connection& connection) const {
+  ++connection.slot()->in_shard->open_receives;
+  return {ShardWaiter::Kind::kReceive, waiter_of(connection).number};
+}
+
 // --- packets from the client ---------------------------------------------------------------------
 
 void DurableExchange::receive(Connection& connection, const mqtt::Publish& publish, Instant now) {
@@ -64,7 +69,7 @@ void DurableExchange::receive(Connection& connection, const mqtt::Publish& publi
   if (publish.retain && !publish.dup) {  // A resend may be older than the waiting QoS 0 message.
     needs_.shards.outdate(source.tenant, publish.topic);
   }
-  ShardWaiter waiter = waiter_of(connection);
+  ShardWaiter waiter = begin_receive(connection);
   Instant until = kNever;
   if (publish.retain) {
     const bool is_versioned = receive.destinations.is_versioned;
@@ -96,7 +101,7 @@ void DurableExchange::receive_for(Connection& connection, mqtt::PacketId id, std
   await_acceptance(session, id);
   needs_.link.request(session.shard,
                       records::Qos2Receive{session.by, id, std::move(record), {.shards = {to}}},
-                      waiter_of(connection));
+                      begin_receive(connection));
 }
 
 void DurableExchange::refuse(Connection& connection, mqtt::PacketId id, ReasonCode reason) {
@@ -117,7 +122,7 @@ void DurableExchange::refuse_unless_known(Connection& connection, mqtt::PacketId
     return;
   }
   needs_.link.request(session.shard, records::Qos2Receive{.by = session.by, .packet_id = id},
-                      waiter_of(connection));
+                      begin_receive(connection));
   if (closes(connection, ReasonCode::kQuotaExceeded)) {
     SubscribeOrder::asked(session);  // P-22: no later publish is accepted before the next resend.
   }
@@ -239,6 +244,21 @@ bool DurableExchange::is_awaited(const Connection& connection, mqtt::PacketId id
     return true;
   }
   return slot.session.received_qos2.contains(id) != released && slot.in_shard->unanswered.erase(id);
+}
+
+// The publishes before a refused one get their PUBRECs first. Otherwise a client that has more in
+// flight than a shard takes would resend the same on each connection. Later ones are refused
+// (P-22).
+void DurableExchange::receive_ended(records::ConnectionNumber number, bool was_too_busy) {
+  Connection* connection = needs_.connections.find(number);
+  if (connection == nullptr || !connection->is<Open>()) {
+    return;
+  }
+  InShard& session = *connection->slot()->in_shard;
+  session.was_too_busy = session.was_too_busy || was_too_busy;
+  if (--session.open_receives == 0 && session.was_too_busy) {
+    needs_.lifecycle.disconnect(*connection, ReasonCode::kServerBusy);
+  }
 }
 
 void DurableExchange::operator()(const records::Qos2Received& received) {

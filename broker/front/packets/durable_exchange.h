@@ -54,6 +54,8 @@ class DurableExchange {
   // --- messages from the shard -----------------------------------------------------------------
 
   void deliver(const records::Delivered& delivered, Instant now);
+  // Takes the outcome of a QoS 2 publish, which is committed unless the shard had no room for it.
+  void receive_ended(records::ConnectionNumber number, bool was_too_busy);
   void operator()(const records::Qos2Received& received);
   void operator()(const records::Qos2Completed& completed);
   void operator()(const records::SendPubrel& pubrel);
@@ -69,6 +71,8 @@ class DurableExchange {
   void free_share(SessionSlot& slot, std::uint16_t share);
   // Returns a waiter that closes the connection if the shard refuses the request.
   [[nodiscard]] ShardWaiter waiter_of(const Connection& connection) const;
+  // Counts a QoS 2 publish until `receive_ended`.
+  [[nodiscard]] ShardWaiter begin_receive(const Connection& connection) const;
   [[nodiscard]] static bool is_awaited(const Connection& connection, mqtt::PacketId id,
                                        bool released);
   // Returns the connection that holds the session under this ownership, or null if there is none.

@@ -46,6 +46,7 @@ struct ShardWaiter {
     kDeferred,       // A connection with a deferred request, by connection number.
     kAfterDrain,     // The oldest function that ShardLink::after_drain has got.
     kQueuedQos0,     // A publish at QoS 0 for queues, by key and bytes (fanout/qos0_queues.h).
+    kReceive,        // A QoS 2 publish for the shard of its session, by connection number.
   };
   Kind kind = Kind::kNobody;
   std::uint64_t number = 0;  // At most 56 bits.

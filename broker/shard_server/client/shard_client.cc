@@ -238,7 +238,7 @@ void ShardClient::answered(const Answer& answer, Answers& answers) {
 void ShardClient::refuse_publisher(AllAsked::iterator refused, Answers& answers) {
   rare_branch<"a leader refuses a publish at QoS 2">();
   refused_publishers_.refused(refused->second.request.command);
-  for (auto one = asked_.begin(); one != asked_.end();) {
+  for (auto one = refused; one != asked_.end();) {
     const records::Command& command = one->second.request.command;
     if (refused_publishers_.includes(command)) {
       one = end(one, Refusal::kBusy, answers);

@@ -71,6 +71,23 @@ TEST(ClusterBounds, refuse_what_has_no_room_in_an_outbox) {
   EXPECT_LT(refused, publishers.size()) << "also those whose shard reaches everybody";
 }
 
+// The client would otherwise resend the same packets on each connection, and never get further.
+TEST(ClusterBounds, answer_what_had_room_before_they_close_a_publisher) {
+  constexpr std::uint16_t kMessages = 20;
+  BrokerCluster cluster({}, {.waiting_bytes_max = 5'000});
+  for (std::size_t place = 0; place < 3; ++place) {
+    for (const bool retain : {false, true}) {
+      TestClient& publisher = cluster.connect(place, "p", persistent_v5());
+      for (std::uint16_t id = 1; id <= kMessages; ++id) {
+        publisher.push(make_publish("a", std::string(1'000, 'x'), Qos::kExactlyOnce, id, retain));
+      }
+      cluster.pass(std::chrono::seconds(1));
+      EXPECT_EQ(publisher.expect<mqtt::PublishAck>().packet_id, PacketId(1));
+      EXPECT_EQ(publisher.find<mqtt::Disconnect>().reason_code, mqtt::ReasonCode::kServerBusy);
+    }
+  }
+}
+
 // Another client has the connection's slot by then.
 TEST(ClusterBounds, hold_nobody_back_for_who_was_there_before) {
   BrokerCluster cluster({}, {});

@@ -51,7 +51,11 @@ class SimPast::Peer : public client::ClientEvents {
   virtual void act() {}
   void connected(const client::Connected& /*connected*/) override {}
   void refused(const client::Refusal& /*refusal*/) override { is_over_ = true; }
-  void disconnected(const client::Ending& /*ending*/) override { is_over_ = true; }
+  void disconnected(const client::Ending& ending) override {
+    past_.nodes_.say(fmt::format("{} is disconnected with {}", client_.client_id(),
+                                 mqtt::reason_code_name(ending.reason)));
+    is_over_ = true;
+  }
   void message(const mqtt::Publish& /*message*/) override {}
   void published(mqtt::PacketId /*id*/, mqtt::ReasonCode /*reason*/) override {}
   void discarded(mqtt::PacketId /*id*/) override {}
