@@ -79,16 +79,27 @@ bool may_be_overtaken(const History& history, const Connection& connection) {
   });
 }
 
+// A shard is down for a node that knows no leader of it, or whose link to the leader brings no
+// lease.
 bool may_be_lost_for_others(const History& history, const Connection& connection) {
   const Bits shard = bit(history.shard_of(connection.client->word(0)));
-  int nodes = 0;
-  for (std::size_t place = 0; place < history.plan.places(); ++place) {
-    nodes += history.has(Trouble::kNoLeader, {connection.ended - kTransit, connection.ended},
-                         bit(place), shard)
-                 ? 1
-                 : 0;
+  const Period period{connection.ended - kTransit, connection.ended};
+  const auto is_down = [&](std::size_t place, std::size_t leader) {
+    return history.has(Trouble::kNoLeader, period, bit(place), shard) ||
+           (place != leader && std::ranges::any_of(history.troubles, [&](const Trouble& one) {
+              return one.kind == Trouble::kDelay && one.places == (bit(place) | bit(leader)) &&
+                     one.period.meets(period);
+            }));
+  };
+  int most = 0;
+  for (std::size_t leader = 0; leader < history.plan.places(); ++leader) {
+    int nodes = 0;
+    for (std::size_t place = 0; place < history.plan.places(); ++place) {
+      nodes += is_down(place, leader) ? 1 : 0;
+    }
+    most = std::max(most, nodes);
   }
-  return history.plan.room > 3 && nodes >= 3;
+  return history.plan.room > 3 && most >= 3;
 }
 
 bool has_cause_to_close(const History& history, const Connection& connection, Outcome& outcome) {
