@@ -27,7 +27,7 @@ const options_area = (options) => text_area('Options', 'options',
   `{\n${Object.entries(options).map(([name, value]) =>
     `  "${name}": ${JSON.stringify(value)}`).join(',\n')}\n}`, {rows: 12, required: true});
 
-/** @type {(text: string, what: string) => unknown} */
+/** @type {(text: string, what: string) => any} */
 function typed_object(text, what) {
   try {
     return JSON.parse(text);
