@@ -3,7 +3,7 @@ add_room(records
           shard_mail.cc commands/dead_letter.cc
           commands/command_codec.cc commands/command_reader.cc commands/command_writer.cc
           peers/answer_writer.cc peers/outline.cc peers/peer_batch_reader.cc peers/peer_batch_writer.cc
-          rows/keys.cc rows/packed_rows.cc rows/row_codec.cc
+          rows/keys.cc rows/packed_rows.cc rows/row_codec.cc rows/session_rows.cc
   HEADERS error.h group_list.h ids.h member_report.h message_record.h payload_ref.h commands/cutoff.h
           session_event.h shard_mail.h commands/itinerary.h
           commands/dead_letter.h commands/delay.h commands/history_read.h

@@ -284,6 +284,8 @@ class Http(WithHistory):
         early = self.get().json()["next"]
         self.godwit.publish(readings(range(3_000)))
         self.assertEqual(self.get(start=early).problem, (410, "start_gone"))
+        self.assertEqual(self.get(start="-1h").problem, (410, "start_gone"))
+        self.assertEqual(self.get(start="kept:-1h").json(), self.get(start="first").json())
         self.assertEqual(self.get("/v1/events", {"Last-Event-ID": early}, history="week").problem, (410, "start_gone"))
         self.assertEqual(self.get("/v1/history/month").problem, (404, "no_history"))
         for query in ({"start": "noon"}, {"until": "first"}, {"filter": "a/#/b"}, {"filter": "$share/g/a"}):

@@ -233,8 +233,8 @@ class Sub final : public Subcommand {
                         "Print the past messages of this history, and then the new ones")
             ->type_name("NAME");
     app_.add_option("--start", start_,
-                    "Where the history begins: first, now, last-100, -2h, 2027-01-31T22:00:00Z or "
-                    "a position")
+                    "Where the history begins: first, now, last-100, -2h, 2027-01-31T22:00:00Z, "
+                    "kept:-2h or a position")
         ->type_name("START")
         ->needs(history)
         ->capture_default_str();

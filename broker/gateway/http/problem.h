@@ -62,7 +62,7 @@ inline constexpr auto kProblems = std::to_array<ProblemRow>({
     {405, "wrong_method", "The path does not take this method."},
     {408, "too_slow", "The request arrives too slowly."},
     {409, "queue_in_use", "A newer request has taken the queue over."},
-    {410, "start_gone", "The start is trimmed, or is a position from before a restore."},
+    {410, "start_gone", "The start is trimmed, or is from before a restore."},
     {412, "false_condition", "The condition of the request is false."},
     {413, "too_large", "The message is larger than the broker takes."},
     {415, "unknown_encoding", "The body has a Content-Encoding."},

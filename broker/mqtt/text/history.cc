@@ -13,6 +13,7 @@ namespace godwit::mqtt {
 namespace {
 
 constexpr std::uint64_t kMillisecondsMax = 253'402'300'799'999;  // The end of the year 9999.
+constexpr std::string_view kKept = "kept:";
 
 std::optional<HistoryTime> age_of(std::string_view text) {
   constexpr std::string_view kUnits = "smhd";
@@ -79,6 +80,11 @@ std::optional<HistoryPosition> position_of(std::string_view text) {
   return position;
 }
 
+std::string text_of_time(HistoryTime time) {
+  return time.is_ago ? fmt::format("-{}s", time.milliseconds / 1'000)
+                     : std::to_string(time.milliseconds);
+}
+
 }  // namespace
 
 void HistoryPosition::append_to(std::string& text) const {
@@ -123,12 +129,17 @@ Result<HistoryStart> parse_history_start(std::string_view text) {
   if (const auto time = parse_history_time(text)) {
     return *time;
   }
+  if (const auto time =
+          text.starts_with(kKept) ? parse_history_time(text.substr(kKept.size())) : std::nullopt) {
+    return KeptSince{*time};
+  }
   if (auto position = position_of(text)) {
     return *std::move(position);
   }
   return fail(
-      Error{fmt::format("the start must be first, now, last-N with N up to {}, a position, {}",
-                        LastKept::kCountMax, kTimeForms)});
+      Error{fmt::format("the start must be first, now, last-N with N up to {}, a position, {}; a "
+                        "time may have `{}` before it",
+                        LastKept::kCountMax, kTimeForms, kKept)});
 }
 
 std::string text_of(const HistoryStart& start) {
@@ -136,8 +147,10 @@ std::string text_of(const HistoryStart& start) {
     return fmt::format("last-{}", last->count);
   }
   if (const auto* time = std::get_if<HistoryTime>(&start)) {
-    return time->is_ago ? fmt::format("-{}s", time->milliseconds / 1'000)
-                        : std::to_string(time->milliseconds);
+    return text_of_time(*time);
+  }
+  if (const auto* kept = std::get_if<KeptSince>(&start)) {
+    return std::string(kKept) + text_of_time(kept->time);
   }
   const auto* position = std::get_if<HistoryPosition>(&start);
   return position != nullptr ? position->text() : "first";

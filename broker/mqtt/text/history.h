@@ -49,12 +49,17 @@ struct HistoryTime {
 struct FirstKept {
   friend bool operator==(FirstKept, FirstKept) = default;
 };
+// A start by time fails where messages are gone. This one takes what there is.
+struct KeptSince {
+  HistoryTime time;
+  friend bool operator==(const KeptSince&, const KeptSince&) = default;
+};
 struct LastKept {
   static constexpr std::uint32_t kCountMax = 100'000;
   std::uint32_t count = 0;
   friend bool operator==(LastKept, LastKept) = default;
 };
-using HistoryStart = std::variant<FirstKept, LastKept, HistoryTime, HistoryPosition>;
+using HistoryStart = std::variant<FirstKept, LastKept, HistoryTime, KeptSince, HistoryPosition>;
 
 inline constexpr std::string_view kTimeForms =
     "an age such as -90s, -15m, -2h or -7d, a time such as 2027-01-31T22:00:00Z, or milliseconds "

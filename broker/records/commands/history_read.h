@@ -41,7 +41,8 @@ struct HistorySlice {
   std::uint8_t parts = 0;  // It is 0 if the session is missing, or no history.
   std::uint64_t life = 0;  // It is 0 until the part's owner has named one.
   ShardTime now = {};
-  ShardTime trimmed = {};  // The newest message that the limits have removed had this time.
+  ShardTime trimmed = {};   // The newest message that the limits have removed had this time.
+  ShardTime restored = {};  // Messages before this time may have been lost.
   // The part has the sequences from `first` up to, and without, `end`.
   std::uint64_t first = 0;
   std::uint64_t end = 0;

@@ -158,6 +158,7 @@ class AnswerWriter {
     to.set_life(slice.life);
     to.set_now_ms(to_milliseconds(slice.now));
     to.set_trimmed_ms(to_milliseconds(slice.trimmed));
+    to.set_restored_ms(to_milliseconds(slice.restored));
     to.set_first(slice.first);
     to.set_end(slice.end);
     to.set_next(slice.next);

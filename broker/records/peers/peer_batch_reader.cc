@@ -210,6 +210,7 @@ class PeerBatchReader {
                        from.life(),
                        from_milliseconds(from.now_ms()),
                        from_milliseconds(from.trimmed_ms()),
+                       from_milliseconds(from.restored_ms()),
                        from.first(),
                        from.end(),
                        from.next(),

@@ -11,6 +11,9 @@
 
 namespace godwit::records {
 
+// Protobuf has no integer of 16 bits.
+[[nodiscard]] constexpr bool fits_u16(std::uint64_t value) { return value <= UINT16_MAX; }
+
 template <class Message>
 [[nodiscard]] Bytes bytes_of(const Message& message) {
   Bytes bytes(message.ByteSizeLong());

@@ -134,6 +134,7 @@ struct StraightRow {
 struct HistoryRow {
   ShardTime oldest;
   ShardTime trimmed;
+  ShardTime restored;              // A restore or an accepted loss may have taken earlier messages.
   std::uint32_t keep_seconds = 0;  // It is 0 for other sessions.
   std::uint32_t indexed_from = 0;
   std::uint32_t indexed_until = 0;

@@ -437,6 +437,7 @@ void Shard::operator()(const records::Subscribe& subscribe) {
     }
     const records::Subscribe::One& made = with_parts ? *with_parts : one;
     sessions_.subscribe(*session, made);
+    histories_.note_filter(*session, made.filter, true);
     tell_route(*entry_.effects, *session, made.filter, before, made.options);
     groups_.change_member(*session, made.filter, before, made.options);
   }
@@ -451,6 +452,7 @@ void Shard::operator()(const records::Unsubscribe& unsubscribe) {
   for (const std::string& filter : unsubscribe.filters) {
     const auto before = sessions_.subscription(*session, filter);
     sessions_.unsubscribe(*session, filter);
+    histories_.note_filter(*session, filter, false);
     tell_route(*entry_.effects, *session, filter, before, std::nullopt);
     groups_.change_member(*session, filter, before, std::nullopt);
   }

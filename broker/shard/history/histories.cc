@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/mqtt/text/connector_names.h"
 #include "broker/shard/history/topic_terms.h"
 
 namespace godwit::shard {
@@ -28,6 +29,15 @@ void Histories::add(DurableSession& history, records::QueuedMessage copy, mqtt::
   ++needs_.sessions.queued().unwritten;
   needs_.sessions.touch(history);
   trim(history, 2);  // So the trimming keeps up with entries of any size.
+}
+
+void Histories::note_filter(DurableSession& session, std::string_view filter, bool is_gained) {
+  ShardTime& restored = session.row.history.restored;
+  const bool is_first_life = is_gained && restored == ShardTime();
+  if (session.is_history() && filter.starts_with(mqtt::kLifeFilter) && !is_first_life) {
+    restored = needs_.counters.time;
+    needs_.sessions.touch(session);
+  }
 }
 
 void Histories::trim(std::size_t count) {

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <optional>
+#include <string_view>
 
 #include "broker/shard/state/sessions.h"
 
@@ -23,6 +24,9 @@ class Histories {
 
   // `copy` has its body and size.
   void add(DurableSession& history, records::QueuedMessage copy, mqtt::TopicName topic);
+  // Call it for each filter that a session gains or loses. A restore takes the life of a history
+  // away, and messages may be missing until its owner names the next.
+  void note_filter(DurableSession& session, std::string_view filter, bool is_gained);
   // Removes up to `count` messages of each history that is over one of its limits.
   void trim(std::size_t count);
   // Returns when `trim` should run, even if no other entry comes.

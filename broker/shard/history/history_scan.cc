@@ -57,6 +57,7 @@ Result<records::HistorySlice> HistoryScan::run(std::int64_t work_max) {
   slice_.parts = history_->row.part.count;
   slice_.life = life_of(*history_, needs_.sessions);
   slice_.trimmed = history_->row.history.trimmed;
+  slice_.restored = history_->row.history.restored;
   slice_.first = history_->first_kept();
   slice_.end = history_->row.next_sequence.value();
   slice_.next =

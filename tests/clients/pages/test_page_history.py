@@ -45,6 +45,17 @@ class PageHistoryTest(WithPage, SteeredNode):
         page.do("Replay", "Replay")
         page.expect("95 taken = 95 delivered")
 
+    def test_a_start_that_is_trimmed_shows_what_is_left_and_says_so(self):
+        self.begin(history(queue_messages_max=5))
+        self.open_page(self.admin.port, self.tokens["all"], "history")
+        self.page.expect("The history has no such message.")
+        for number in range(9):
+            self.admin.publish("telemetry/d1/t", str(number), qos=1)
+        self.page.do(("From", "-1h"), "Show")
+        self.page.expect("This is what is left.")
+        self.page.expect("telemetry/d1/t", within=ROWS)
+        self.inspect("history-trimmed")
+
     def test_a_delayed_message_is_listed_and_removed(self):
         self.begin(DELAYED)
         self.admin.publish(f"$delayed/600/cmd/{MARKUP}", MARKUP, qos=1)
@@ -123,7 +134,8 @@ class FourReadersTest(WithPage, BackupTest):
         wanted = by_topic(by_curl)
         self.assertEqual(wanted, by_topic((topic, payload.decode()) for topic, payload in sent))
         self.page.until("(count) => got.length >= count", len(sent))
-        self.wait(lambda: len(paho.lines()) >= len(sent), "Paho")
+        while (count := len(paho.lines())) < len(sent):  # It is slow on a busy machine, but must not stall.
+            self.wait(lambda: len(paho.lines()) > count, f"Paho to read more than {count}")
         self.assertEqual(by_topic(self.page.run("() => got.map((one) => [one.topic, one.payload])")), wanted)
         self.assertEqual(by_topic(map(json.loads, paho.lines())), wanted)
         self.assertEqual(by_topic(self.read_by_mosquitto(node, len(sent))), wanted)
@@ -162,6 +174,8 @@ class FourReadersTest(WithPage, BackupTest):
         [node] = self.restored(1, "--shards", "16", settings={"storage.shards": 16})
         self.read_by_curl(node)
         self.assertEqual(self.curl(node, position)["error"], "start_gone")
+        self.assertEqual(self.curl(node, "-1h").get("error"), "start_gone")
+        self.assertEqual(self.curl(node, "kept:-1h")["messages"][0]["topic"], self.curl(node, "first")["messages"][0]["topic"])
         self.expect_agreement(node, self.listen(node), sent)
         self.assertEqual(node.metric("godwit_delayed_messages"), 1)
 

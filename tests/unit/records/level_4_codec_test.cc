@@ -142,6 +142,25 @@ TEST_F(Level4Codec, gives_back_the_straight_messages_of_a_queue) {
   EXPECT_TRUE(decode_session(encode(row)).value() == row);
 }
 
+TEST_F(Level4Codec, gives_back_the_time_and_the_delayed_messages_of_a_lease) {
+  const Lease lease{
+      .delayed = {3, 4}, .time = from_milliseconds(5), .waited = std::chrono::milliseconds(6)};
+  const Lease back =
+      decode_peer_batch(encode(PeerBatch{.leases = {lease}}), 4).value().leases.at(0);
+  EXPECT_TRUE(back.delayed == lease.delayed && back.time == lease.time &&
+              back.waited == lease.waited);
+}
+
+TEST_F(Level4Codec, gives_back_the_bounds_of_a_history) {
+  const SessionRow row{
+      .history = {from_milliseconds(1), from_milliseconds(2), from_milliseconds(3), 4, 5, 6}};
+  EXPECT_TRUE(decode_session(encode(row)).value() == row);
+  const HistorySlice slice{.trimmed = row.history.trimmed, .restored = row.history.restored};
+  const PeerBatch back = decode_peer_batch(encode(PeerBatch{.answers = {{{}, slice}}}), 4).value();
+  const auto& its = std::get<HistorySlice>(back.answers.at(0).answer);
+  EXPECT_TRUE(its.trimmed == slice.trimmed && its.restored == slice.restored);
+}
+
 TEST_F(Level4Codec, gives_back_the_news_of_an_outage) {
   PeerBatch batch;
   batch.parked.push_back({ShardId(1), ShardId(3), LaneSequence(4)});

@@ -6,6 +6,7 @@
 #include <deque>
 #include <random>
 
+#include "broker/shard/maintenance/change_mode.h"
 #include "broker/shard/maintenance/directory.h"
 #include "tests/unit/shard/shard_kit.h"
 
@@ -142,6 +143,23 @@ TEST_F(HistoryTest, trims_by_age_and_by_a_lower_limit_in_slices_and_leaves_no_ro
   pass_and_settle(std::chrono::seconds(51));
   kit_.flush();
   EXPECT_EQ(kit_.rows(storage::Table::kQueue) + kit_.rows(storage::Table::kMessage), 0U);
+}
+
+TEST_F(HistoryTest, may_lack_messages_until_its_next_life_is_named) {
+  const records::Subscribe::One life{std::string(mqtt::kLifeFilter) + "1", {}};
+  open(1'000);
+  kit_.apply(records::Subscribe{by_, {life}});
+  EXPECT_EQ(bounds().restored, records::ShardTime());
+  kit_.apply(new_lives_entry(kit_.shard()).commands);
+  EXPECT_EQ(bounds().life, 0U);
+  kit_.pass(std::chrono::seconds(50));
+  kit_.apply(records::Subscribe{by_, {life}});
+  const records::ShardTime named = kit_.time();
+  kit_.pass(std::chrono::seconds(50));
+  open(1'000);
+  kit_.flush();
+  kit_.restart();
+  EXPECT_EQ(bounds().restored, named);
 }
 
 TEST_F(HistoryTest, leaves_no_row_when_it_is_removed) {

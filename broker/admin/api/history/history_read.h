@@ -17,7 +17,7 @@ inline constexpr Parameter kHistoryFilterParameter{
     .help = "Only the messages of these topics; else #"};
 inline constexpr Parameter kStartParameter{
     .name = "start",
-    .help = "first, now, last-100, -2h, 2027-01-31T22:00:00Z or a position; else first",
+    .help = "first, now, last-100, -2h, 2027-01-31T22:00:00Z, kept:-2h or a position; else first",
     .max = 2'048};
 inline constexpr Parameter kUntilParameter{
     .name = "until", .help = "Only the messages before this age or time", .max = 64};

@@ -116,7 +116,9 @@ void HistoryCursor::count_parts(const HistorySlice& slice) {
     parts_.back().is_wanted = !is_one_topic || mqtt::Part{index, slice.parts}.takes(order_.filter);
   }
   const auto* given = std::get_if<mqtt::HistoryPosition>(&order_.start);
-  if (const auto* time = std::get_if<mqtt::HistoryTime>(&order_.start)) {
+  const auto* kept = std::get_if<mqtt::KeptSince>(&order_.start);
+  if (const auto* time =
+          kept != nullptr ? &kept->time : std::get_if<mqtt::HistoryTime>(&order_.start)) {
     since_ = records::from_milliseconds(time->at(records::to_milliseconds(slice.now)));
   } else if (given != nullptr && given->sequences.size() != parts_.size()) {
     fault_ = HistoryFault::kOtherLife;
@@ -136,7 +138,8 @@ void HistoryCursor::find_start(std::size_t index, const HistorySlice& slice) {
   to_seek_ = last != nullptr ? last->count : 0;
   part.life = slice.life;
   began_ = std::max(began_, slice.now);
-  part.slice = {.trimmed = slice.trimmed, .first = slice.first, .end = slice.end};
+  part.slice = {
+      .trimmed = slice.trimmed, .restored = slice.restored, .first = slice.first, .end = slice.end};
   part.may_jump = given == nullptr && !is_by_time;
   if (to_seek_ > 0) {
     part.passed = {.now = slice.now, .next = slice.end};
@@ -151,8 +154,8 @@ void HistoryCursor::find_start(std::size_t index, const HistorySlice& slice) {
   }
   for (std::size_t at = 0; at < parts_.size() && fault_ != HistoryFault::kOtherLife; ++at) {
     const HistorySlice& bounds = parts_[at].slice;
-    if (given != nullptr &&
-        (given->life != position_.life || position_.sequences[at] > bounds.end)) {
+    if (given != nullptr ? given->life != position_.life || position_.sequences[at] > bounds.end
+                         : is_by_time && parts_[at].is_wanted && since_ < bounds.restored) {
       fault_ = HistoryFault::kOtherLife;
     } else if (parts_[at].is_wanted &&
                (position_.sequences[at] < bounds.first ||

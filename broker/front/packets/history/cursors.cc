@@ -18,9 +18,11 @@ constexpr FaultRow kFaultRows[] = {
     {"too_many", "this node or connection has too many readers of histories"},
     {"unknown", "there is no history of this name"},
     {"trimmed",
-     "the limits of the history have removed messages from this start on; `first` gives what is "
-     "left"},
-    {"other_life", "the position is from another history, or from before a restore"},
+     "the limits of the history have removed messages from this start on; `first`, or `kept:` "
+     "before a time, gives what is left"},
+    {"other_life",
+     "the start is a position of another history, or from before a restore, which may have lost "
+     "later messages; `first`, or `kept:` before a time, gives what is left"},
     {"unavailable", "a part of the history has no leader, or is not made yet"}};
 
 }  // namespace

@@ -295,7 +295,8 @@ components:
       in: query
       description: >-
         Where the history is read from: `first`, `now`, `last-100`, an age such as `-2h`, a time such
-        as `2027-01-31T22:00:00Z`, milliseconds since 1970, or a position.
+        as `2027-01-31T22:00:00Z`, milliseconds since 1970, or a position. With `kept:` before it,
+        an age or a time gives what is left where messages were trimmed or lost.
       schema: {type: string, default: first}
     qos:
       name: qos
@@ -375,7 +376,7 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/Problem'}
     StartGone:
-      description: The start is trimmed, or is a position from before a restore (`start_gone`).
+      description: The start is trimmed, or is from before a restore (`start_gone`).
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Problem'}

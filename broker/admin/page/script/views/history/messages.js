@@ -86,14 +86,26 @@ const past_columns = (query) => [
  * @type {(query: Record<string, string>, signal: AbortSignal) => Child}
  */
 function past_of(query, signal) {
-  const {name, filter = '#', start, until, field} = query;
+  const {name, filter = '#', start: wanted, until, field} = query;
   const path = (/** @type {string} */ after) => about('histories', name, after, 'name');
   const table = new PagedTable('Past messages', past_columns(query), signal);
   const plot = new PastPlot();
   /** @param {Arguments} more @returns {Promise<Api.Page<Api.PastMessage>>} */
   const read = (more) =>
     api('GET', path('/messages'), {filter, payload_bytes: kPastPayloadBytes, ...more});
-  const is_followed = start === 'last-100' && !until;
+  const gap = el('div');
+  const start_of_what_is_left = async () => {
+    try {
+      if (wanted.startsWith('-')) await read({start: wanted, limit: 1});
+      return wanted;
+    } catch (error) {
+      if (!has_status(error, 410)) throw error;
+      gap.replaceChildren(note('The limits of the history, or a restore, may have taken messages ',
+        'from this start on. This is what is left.'));
+      return `kept:${wanted}`;
+    }
+  };
+  const is_followed = wanted === 'last-100' && !until;
   const done = new AbortController();
   signal.addEventListener('abort', () => done.abort());
   /** @type {string | null | undefined} */
@@ -101,6 +113,7 @@ function past_of(query, signal) {
   poll(done.signal, kPastPauseMs, async () => {
     const newest = (await read({start: 'last-1', limit: 1})).items[0];
     if (newest?.position === shown) return;
+    const start = await start_of_what_is_left();
     table.load(async (page) => {
       const answer = await read({start, until, ...page, ...(is_followed && {limit: 1000})});
       return is_followed && !answer.next ? {...answer, items: answer.items.reverse()} : answer;
@@ -118,7 +131,7 @@ function past_of(query, signal) {
     shown = newest?.position;
     if (!is_followed) done.abort();
   });
-  return [plot.element, el('section', {class: 'card'}, table.element)];
+  return [plot.element, el('section', {class: 'card'}, gap, table.element)];
 }
 
 /** @type {Tab} */
@@ -149,7 +162,7 @@ const kPastTab = {
       const chooser = form(load, menu('History', 'name', items.map((one) => one.name), query.name),
         field('Topic or filter', 'filter', query.filter, {placeholder: '#'}),
         menu('From', 'start', kPastStarts, query.start),
-        field('Until', 'until', query.until, {placeholder: '-2h or 2027-01-31T22:00:00Z'}),
+        field('Until', 'until', query.until, {placeholder: '-2h, or a time'}),
         field('JSON field to plot', 'field', query.field, {placeholder: 'the first number'}),
         submit_button('Show'));
       choice_card.replaceChildren(chooser);
