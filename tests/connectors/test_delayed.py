@@ -53,10 +53,15 @@ class Delayed(ConnectorTest):
         for node in self.godwit.nodes:
             self.godwit.kill(node)
         self.godwit.start()
-        self.godwit.wait(lambda: len(collector.messages) >= 501 and len(self.waiting()) == 1, "the messages")
+
+        # On a slow machine a kill meets deliveries, which QoS 1 repeats with the same packet id.
+        def deliveries():
+            return dict.fromkeys((one.packet_id, one.topic, one.payload) for one in list(collector.messages))
+
+        self.godwit.wait(lambda: len(deliveries()) >= 501 and len(self.waiting()) == 1, "the messages")
         got = collections.defaultdict(list)
-        for one in collector.messages:
-            got[one.topic].append(one.payload)
+        for _, topic, payload in deliveries():
+            got[topic].append(payload)
         self.assertEqual(got, {f"cmd/{at}": [b"%d" % number for number in range(at, 500, 5)] for at in range(5)} | {"cmd/large": [large]})
 
     def test_bad_delays_and_a_full_store_are_refused(self):

@@ -120,7 +120,7 @@ class Readers(WithHistory):
             self.assertEqual(pairs_of(self.read(3, node=node)), sent)
 
     def test_refusals_say_why(self):
-        self.start("[limits]\nhistory_readers_max = 2\n")
+        self.start("io_threads = 1\n[limits]\nhistory_readers_max = 2\n")
         for subscription, code, words in (("$history/month/first/#", UNKNOWN, "no history"), ("$history/week/yesterday/#", UNKNOWN, "last-N"),
                                           ("$history/week/first", UNKNOWN, "NAME/START/FILTER"), ("$history/#", UNKNOWN, "NAME/START/FILTER"),
                                           ("$history/week/0123456789ab-1/#", GONE, "restore"), ("$history/week/0123456789ab-1.1/#", GONE, "another")):
