@@ -88,7 +88,8 @@ class KeyedHttp(Http):
 class PastByHttp(Http):
     """It polls the pages of a history. A page has one filter."""
 
-    READS, TABLES, ROWS = True, Past.TABLES, Past.ROWS
+    READS = NEEDS_HISTORY = True
+    TABLES, ROWS = Past.TABLES, Past.ROWS
 
     def _page(self, start, **query):
         page = self.ask("GET", "/v1/history/all", filter=self._filter, start=start, **query).json()

@@ -78,6 +78,12 @@ class Site(contextlib.ExitStack):
         self.witness = self.enter_context(Witness(self.ports["tcp"][0]))
         return self
 
+    def await_history(self):
+        """A node is ready before its connectors are. Until then, `$history/` begins ordinary filters."""
+        with RawClient(self.ports["tcp"][0]) as probe:
+            probe.connect(user_name="witness", password=SECRET.encode())
+            self.godwit.wait(lambda: probe.subscribe("$history/all/now/open/#", qos=1) == [0], "the history")
+
     def _listeners(self):
         server = self.authority.issue("server")
         mutual = {"certificate_file": server.certificate, "key_file": server.key, "client_certificates": "required",

@@ -54,6 +54,8 @@ class Column(Cell):
     def setUpClass(cls):
         cls.site = cls.enterClassContext(Site()).start(cls.profile + cls.way.TABLES,
                                                        cls.way.HAS_EDGE or "GODWIT_TEST_AT_EDGE" in os.environ)
+        if cls.way.NEEDS_HISTORY:
+            cls.site.await_history()
 
     @classmethod
     def tearDownClass(cls):

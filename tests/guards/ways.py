@@ -54,6 +54,7 @@ class Way(contextlib.ExitStack):
     TELLS = True  # A publisher learns that its message is refused.
     READS = False  # A further driver differs in how it reads, and not in how it publishes.
     TABLES = ""  # Its nodes need these.
+    NEEDS_HISTORY = False
 
     def __init__(self, cell, login):
         super().__init__()
@@ -167,7 +168,7 @@ class Delayed(Delaying, Mqtt):
 class Past(Mqtt):
     """It reads a history. The other rows of readers are about sessions that persist, and retained messages."""
 
-    READS = True
+    READS = NEEDS_HISTORY = True
     TABLES = table("[connector]", name="all", kind="history", out=["open/#"])
     ROWS = "^(rule_for_a_filter|new_rule_for_a_connected_reader|ban_of_a_reader_whose_id_is_its_user)$"
 
