@@ -98,6 +98,11 @@ std::string imported_toml(const ImportedSettings& settings,
       }
     }
   }
+  for (const ImportedTenant& tenant : tenants_of_listeners(listeners)) {
+    text += fmt::format("\n[[tenant]]\nname = {}\nlistener = {}\nmount = {}\n",
+                        config::quoted_text(tenant.name), config::quoted_text(tenant.listener()),
+                        config::quoted_text(tenant.mount));
+  }
   return text;
 }
 
@@ -132,6 +137,10 @@ Translation translate_conf(const std::string& file, const std::vector<ImportLine
   Translation translation{bridges.password_files, conf.sources(),
                           "Start the broker with: godwit serve --config {}"};
   settings["access.allow_anonymous"] = access.allows_anonymous;
+  // The clients of a listener without a mount_point have no tenant, and must stay welcome.
+  if (std::ranges::none_of(listeners, [](const auto& one) { return one.tenant.name.empty(); })) {
+    settings["tenants.required"] = true;
+  }
   if (access.passwords) {
     settings["access.password_file"] = std::string(kImportedPasswords);
     translation.files.emplace_back(kImportedPasswords, std::move(*access.passwords));

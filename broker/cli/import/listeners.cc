@@ -14,19 +14,58 @@ namespace {
 
 tl::unexpected<Error> cannot_listen(std::string_view why) { return fail(Error{std::string(why)}); }
 
+constexpr std::size_t kImportedMountBytesMax = 256;
+constexpr std::size_t kImportedTenantStemBytesMax = 48;  // Leaves room for a number.
+
+// Returns why a tenant cannot have this mount, or an empty text.
+std::string_view flaw_of_mount_point(std::string_view mount) {
+  if (mount.find_first_of("+#") != std::string_view::npos) {
+    return "has a wildcard";
+  }
+  if (mount.find('%') != std::string_view::npos) {
+    return "has a %, which begins a placeholder in Godwit";
+  }
+  if (mount.starts_with('$')) {
+    return "begins with $";
+  }
+  if (mount.size() > kImportedMountBytesMax) {
+    return "is longer than 256 bytes";
+  }
+  return mount.ends_with('/') ? "" : "does not end in /";
+}
+
+// Joins the letters and digits of the mount with `-`, and adds a number if the name is taken.
+std::string tenant_name_of_mount(std::string_view mount, const std::vector<ImportedTenant>& taken) {
+  std::string stem;
+  for (const char c : mount.substr(0, kImportedTenantStemBytesMax)) {
+    if ((c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9')) {
+      stem += c;
+    } else if (!stem.empty() && !stem.ends_with('-')) {
+      stem += '-';
+    }
+  }
+  stem = stem.empty() ? "tenant" : stem.substr(0, stem.find_last_not_of('-') + 1);
+  std::string name = stem;
+  for (int number = 2; std::ranges::count(taken, name, &ImportedTenant::name) != 0; ++number) {
+    name = fmt::format("{}-{}", stem, number);
+  }
+  return name;
+}
+
 class ListenerTranslator {
  public:
-  ListenerTranslator(MosquittoConf& conf, ImportedListener& listener)
-      : conf_(conf), listener_(listener) {}
+  // `tenants` are those of the listeners that are kept so far.
+  ListenerTranslator(MosquittoConf& conf, ImportedListener& listener,
+                     std::vector<ImportedTenant> tenants)
+      : conf_(conf), listener_(listener), tenants_(std::move(tenants)) {}
 
   // The error says why the listener is left out.
   Result<void> translate() {
     if (auto bound = read_bind(); !bound) {
       return bound;
     }
-    if (take("mount_point") != nullptr) {
-      return cannot_listen(
-          "Godwit has no mount_point, and without it clients would reach all topics");
+    if (auto mounted = read_mount_point(); !mounted) {
+      return mounted;
     }
     if (take("tls_engine") != nullptr || word_of("tls_keyform") == "engine") {
       return cannot_listen("Godwit reads keys from PEM files only");
@@ -109,6 +148,38 @@ class ListenerTranslator {
     if (!config::parse_bind(listener_.bind)) {
       return cannot_listen("Godwit binds addresses, not host names; name the address instead");
     }
+    return {};
+  }
+
+  // The mount is the whole rest of the line, as in Mosquitto.
+  Result<void> read_mount_point() {
+    const Directive* line = take("mount_point");
+    if (line == nullptr) {
+      return {};
+    }
+    const std::string& mount = line->value;
+    if (const std::string_view flaw = flaw_of_mount_point(mount); !flaw.empty()) {
+      return cannot_listen(
+          fmt::format("its mount_point {}, so it cannot be the mount of a tenant", flaw));
+    }
+    listener_.tenant = {tenant_name_of_mount(mount, tenants_), mount};
+    for (const ImportedTenant& other : tenants_) {
+      if (other.mount == mount) {
+        listener_.tenant = other;
+      } else if (mount.starts_with(other.mount) || other.mount.starts_with(mount)) {
+        return cannot_listen(
+            fmt::format("its mount_point {} and the earlier one {} are nested, which those of "
+                        "tenants cannot be",
+                        mount, other.mount));
+      }
+    }
+    listener_.options.emplace_back("name", listener_.tenant.listener());
+    listener_.notes.add(
+        NoteKind::kDiffers, line->place,
+        fmt::format("mount_point: the clients of this listener belong to the tenant `{}`. It has "
+                    "client ids and shared groups of its own, and most topics that begin with $ "
+                    "are refused",
+                    listener_.tenant.name));
     return {};
   }
 
@@ -224,6 +295,7 @@ class ListenerTranslator {
 
   MosquittoConf& conf_;
   ImportedListener& listener_;
+  std::vector<ImportedTenant> tenants_;
 };
 
 config::ConfigSources sources_of_listeners(const std::vector<ImportedListener>& listeners) {
@@ -241,6 +313,12 @@ config::ConfigSources sources_of_listeners(const std::vector<ImportedListener>& 
     for (const auto& [key, value] : listener.options) {
       set(listener.section + '.' + key, instance, value, listener.place);
     }
+  }
+  for (const ImportedTenant& tenant : tenants_of_listeners(listeners)) {
+    const std::size_t instance = counts["tenant"]++;
+    set("tenant.name", instance, tenant.name, "mount_point");
+    set("tenant.listener", instance, tenant.listener(), "mount_point");
+    set("tenant.mount", instance, tenant.mount, "mount_point");
   }
   return sources;
 }
@@ -277,6 +355,17 @@ void leave_out_default_listener(const ImportedListener& listener, MosquittoConf&
 
 }  // namespace
 
+std::vector<ImportedTenant> tenants_of_listeners(const std::vector<ImportedListener>& listeners) {
+  std::vector<ImportedTenant> tenants;
+  for (const ImportedListener& listener : listeners) {
+    const std::string& name = listener.tenant.name;
+    if (!name.empty() && std::ranges::count(tenants, name, &ImportedTenant::name) == 0) {
+      tenants.push_back(listener.tenant);
+    }
+  }
+  return tenants;
+}
+
 void leave_out_listener(const ImportedListener& listener, std::string_view why, MosquittoConf& conf,
                         ImportNotes& notes) {
   notes.add(NoteKind::kLeftOut, listener.place,
@@ -306,7 +395,7 @@ std::vector<ImportedListener> import_listeners(MosquittoConf& conf, ImportNotes&
                          "the file names no listener, so only this machine can connect; change "
                          "`bind` to let others in");
     }
-    Result<void> done = ListenerTranslator(conf, listener).translate();
+    Result<void> done = ListenerTranslator(conf, listener, tenants_of_listeners(kept)).translate();
     kept.push_back(std::move(listener));
     if (done) {
       done = try_last_listener(kept);

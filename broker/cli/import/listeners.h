@@ -12,6 +12,15 @@
 
 namespace godwit::cli {
 
+// What a mount_point becomes. Listeners with the same mount_point have equal ones.
+struct ImportedTenant {
+  std::string name;  // Empty if the listener has no mount_point.
+  std::string mount;
+
+  // The name of the tenant's listeners. No listener has such a name by default.
+  [[nodiscard]] std::string listener() const { return "mount-" + name; }
+};
+
 struct ImportedListener {
   std::size_t index = 0;  // Same numbering as Directive::listener.
   std::string place;
@@ -20,12 +29,17 @@ struct ImportedListener {
   std::vector<std::pair<std::string, std::string>> options = {};  // All options except `bind`.
   bool logs_in_by_certificate = false;  // A pre-shared key counts as a certificate.
   bool is_local_only = false;           // Mosquitto's default when the file names no listener.
-  ImportNotes notes = {};               // Reported only if the listener is kept.
+  ImportedTenant tenant = {};
+  ImportNotes notes = {};  // Reported only if the listener is kept.
 };
 
 // Each returned listener has passed the checks of a start, including its certificates.
 [[nodiscard]] std::vector<ImportedListener> import_listeners(MosquittoConf& conf,
                                                              ImportNotes& notes);
+
+// Returns each tenant of the listeners once.
+[[nodiscard]] std::vector<ImportedTenant> tenants_of_listeners(
+    const std::vector<ImportedListener>& listeners);
 
 // Takes the lines of the listener and says why they are not carried over.
 void leave_out_listener(const ImportedListener& listener, std::string_view why, MosquittoConf& conf,

@@ -98,6 +98,19 @@ class Original(Mosquitto):
         return CONFIG.format(folder=self.folder, **ports) + user
 
 
+class Mounted(Mosquitto):
+    """The listeners `a` and `also_a` share a mount point. The ACL names one topic with it, and one without."""
+
+    MOUNTS = {"whole": "", "a": "site a/", "also_a": "site a/", "b": "site/b/"}
+
+    def _config(self, ports):
+        (self.folder / "acl").write_text("topic #\ntopic deny site a/full\ntopic deny short\n", encoding="ascii")
+        text = f"allow_anonymous true\nacl_file {self.folder}/acl\n" + ("user root\n" if os.getuid() == 0 else "")
+        for name, mount in self.MOUNTS.items():
+            text += f"listener {ports[name]} 127.0.0.1\n" + (f"mount_point {mount}\n" if mount else "")
+        return text
+
+
 def log_in(client, client_id, user, password=b"right"):
     return client.connect(client_id, user_name=user, password=password if user else None).reason
 
@@ -132,6 +145,25 @@ def rights(port):
     return found
 
 
+def crossings(ports):
+    """Returns what the client of each listener may publish, and who then hears what, at once or retained."""
+    found = {}
+    with contextlib.ExitStack() as stack:
+        clients = {name: stack.enter_context(RawClient(port)) for name, port in ports.items()}
+        for name, client in clients.items():
+            found[name, "login"] = log_in(client, name, None), client.subscribe("#")
+        for name, client in clients.items():
+            with RawClient(ports[name]) as publisher:
+                log_in(publisher, f"from-{name}", None)
+                found[name, "publish"] = {topic for topic in (f"of/{name}", "full", "short", "site/b/in")
+                                          if publisher.publish(topic, b"x", qos=1, retain=True) < 0x80}
+        for name, client in clients.items():
+            found[name, "hears"] = heard(client)
+            client.subscribe("of/+")
+            found[name, "retained"] = heard(client)
+    return found
+
+
 class Import(BrokerTest):
     def test_the_same_is_allowed_and_denied(self):
         original = Original()
@@ -146,7 +178,27 @@ class Import(BrokerTest):
         self.assertIn("box-c/d/in", expected["c/d", "publish"])
         self.assertEqual(expected[None, "hears"], {"open/a", "shared/yes"})
 
+    def test_mount_points_part_the_same_clients(self):
+        original = Mounted()
+        theirs = original.start(tuple(Mounted.MOUNTS)).ports
+        try:
+            expected = crossings(theirs)
+            broker = self.imported_broker(original.folder / "mosquitto.conf", theirs)
+        finally:
+            self.assertEqual(original.stop(), [])
+        for name, mount in Mounted.MOUNTS.items():
+            for kind in ("hears", "retained"):  # Mosquitto 2.0.11 does not take the mount point off what it delivers.
+                expected[name, kind] = {topic.removeprefix(mount) for topic in expected[name, kind]}
+        self.assertEqual(crossings(dict(zip(Mounted.MOUNTS, broker.ports_of("tcp"), strict=True))), expected)
+        self.assertEqual(expected["a", "hears"], {"of/a", "of/also_a", "short", "site/b/in"})
+        self.assertLessEqual({"site a/of/a", "site/b/full"}, expected["whole", "hears"])
+        self.assertEqual(expected["b", "retained"], {"of/b"})
+
     def start_imported(self, config, their_ports):
+        broker = self.imported_broker(config, their_ports)
+        return {kind: broker.ports_of(kind)[0] for kind in their_ports}
+
+    def imported_broker(self, config, their_ports):
         broker = self.make_broker(bind=())
         done = run("import", "mosquitto", config, cwd=broker.folder)
         self.assertEqual((done.returncode, done.stderr), (0, ""))
@@ -158,7 +210,7 @@ class Import(BrokerTest):
             text = text.replace(f'"127.0.0.1:{port}"', '"127.0.0.1:0"')
         broker.configure(text)
         broker.start()
-        return {kind: broker.ports_of(kind)[0] for kind in their_ports}
+        return broker
 
     def behaviour(self, ports, authority, certificate):
         found = rights(ports["tcp"])

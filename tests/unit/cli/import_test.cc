@@ -97,7 +97,7 @@ TEST_F(Import, translates_addresses) {
 
 TEST_F(Import, leaves_out_a_listener_that_would_lose_a_restriction) {
   for (const char* lines :
-       {"listener 2\nmount_point a/", "listener 2\npsk_hint h", "listener 2\nbind_interface eth0",
+       {"listener 2\nmount_point a", "listener 2\npsk_hint h", "listener 2\nbind_interface eth0",
         "listener 2 broker.example", "listener 0 /run/socket", "listener 70000", "listener 1",
         "listener 2\nrequire_certificate true", "listener 2\ncertfile none\nkeyfile none",
         "listener 2\ncertfile acl\nkeyfile acl", "listener 2\nkeyfile acl",
@@ -107,6 +107,71 @@ TEST_F(Import, leaves_out_a_listener_that_would_lose_a_restriction) {
     EXPECT_THAT(imported(std::string("listener 1\n") + lines), HasSubstr("m.conf:2: the listener"));
     EXPECT_EQ(binds(), Binds{"*:1"});
   }
+}
+
+TEST_F(Import, makes_one_tenant_of_each_mount_point) {
+  EXPECT_THAT(imported("listener 1\nmount_point a/b/\nlistener 2\nmount_point a \"b\"/\n"
+                       "listener 3\nprotocol websockets\nmount_point a/b/\nlistener 4\n"
+                       "listener 5\nmount_point _/\n"),
+              HasSubstr("m.conf:2: mount_point: the clients of this listener belong to"));
+  const std::string text = folder_.read("out/godwit.toml");
+  EXPECT_THAT(text, AllOf(HasSubstr("\"*:1\"\nname = \"mount-a-b\"\n"),
+                          HasSubstr("\"*:2\"\nname = \"mount-a-b-2\"\n"),
+                          HasSubstr("\"*:3\"\nname = \"mount-a-b\"\n"), HasSubstr("\"*:4\"\n\n"),
+                          Not(HasSubstr("required"))));
+  EXPECT_EQ(text.substr(text.find("[[tenant]]")), R"([[tenant]]
+name = "a-b"
+listener = "mount-a-b"
+mount = "a/b/"
+
+[[tenant]]
+name = "a-b-2"
+listener = "mount-a-b-2"
+mount = "a \"b\"/"
+
+[[tenant]]
+name = "tenant"
+listener = "mount-tenant"
+mount = "_/"
+)");
+}
+
+TEST_F(Import, requires_a_tenant_if_every_listener_has_a_mount_point) {
+  imported("listener 1\nmount_point " + std::string(255, 'a') + "/\n");
+  EXPECT_THAT(folder_.read("out/godwit.toml"), HasSubstr("[tenants]\nrequired = true\n"));
+}
+
+TEST_F(Import, leaves_out_a_listener_whose_mount_point_no_tenant_can_have) {
+  const std::vector<std::pair<std::string, std::string>> causes = {
+      {"x", "does not end in /"}, {"$x/", "begins with $"},
+      {"x/+/", "wildcard"},       {"x/ # remark/", "wildcard"},
+      {"x/%c/", "placeholder"},   {std::string(256, 'x') + '/', "longer than 256"},
+      {"a/", "nested"},           {"a/b/c/", "nested"},
+      {"x\xFF/", "UTF-8"}};
+  for (const auto& [mount, cause] : causes) {
+    SCOPED_TRACE(mount);
+    EXPECT_THAT(imported("listener 1\nmount_point a/b/\nlistener 2\nmount_point " + mount),
+                AllOf(HasSubstr("m.conf:3: the listener *:2"), HasSubstr(cause)));
+    EXPECT_EQ(binds(), Binds{"*:1"});
+  }
+}
+
+TEST_F(Import, makes_no_tenant_for_a_listener_that_is_left_out) {
+  imported(
+      "per_listener_settings true\nlistener 1\npassword_file users\n"
+      "listener 2\nmount_point a/\npassword_file others\n");
+  EXPECT_EQ(binds(), Binds{"*:1"});
+  EXPECT_THAT(folder_.read("out/godwit.toml"), Not(HasSubstr("tenant")));
+}
+
+TEST_F(Import, writes_nothing_for_more_mount_points_than_a_file_has_tenants) {
+  std::string text;
+  for (int port = 1; port <= 65; ++port) {
+    text += "listener " + std::to_string(port) + "\nmount_point " + std::to_string(port) + "/\n";
+  }
+  const auto said = try_import(text);
+  ASSERT_FALSE(said);
+  EXPECT_THAT(testkit::texts(said.error()), Contains(HasSubstr("64 listeners or more")));
 }
 
 TEST_F(Import, carries_pre_shared_keys_over_where_they_named_the_user) {
