@@ -30,6 +30,8 @@ set(PAGE_SCRIPTS
     script/views/connectors/definition.js
     script/views/connectors/letters.js
     script/views/connectors/connectors.js
+    script/views/tenants/acts.js
+    script/views/tenants/tenants.js
     script/views/history/messages.js
     script/views/history/delayed.js
     script/views/system/nodes.js

@@ -71,22 +71,31 @@ def typed(word):
 def clicks_of_commands(node, definition):
     """Returns the view and the steps of each command. Later commands use what earlier ones make."""
     letters = ["connectors", {"Session": "meter"}, ("Reason", "expired"), "Show"]
+    tenant, forget = {"Tenant": "acme"}, "Forget the tenant too, so that it keeps no client out"
+    quotas = dict.fromkeys(("Connections", "Sessions", "Messages a second", "Retained bytes", "Bytes a second"), "5000")
     more, first = "More about the message", {"Only the first so many": "1"}
     return {
         "top": [""], "alarms": [""], "nodes": ["nodes"], "cluster status": ["nodes"], "shards": ["shards"],
         "listeners": ["listeners"], "config show": ["config"], "log show": ["log"], "users list": ["users"],
         "rules list": ["rules"], "bans list": ["bans"], "flapping list": ["flapping"], "connectors list": ["connectors"],
-        "clients slow": ["slow"], "queues list": ["queues"], "groups list": ["groups"],
-        "clients list": ["clients", {"Search": "m", "User": "ann", "IP address": HOST, "Node": node}],
-        "sessions list": ["sessions", {"Search": "m", "User": "ann"}, "Absent"],
-        "subscriptions list": ["subscriptions", {"Search": "m", "Filter contains": "a", "Matches the topic": "a", "User": "u"}],
+        "tenants set": ["tenants", "Add tenant", {"Name": "acme", "Mount": "acme/", "User": "u", "Role": "r", "Listener": "l"},
+                        quotas, "Save"],
+        "tenants list": ["tenants", {"Search": "a"}, "Show"],
+        "tenants show": ["tenants", "acme"],
+        "tenants suspend": ["tenants/acme", "Suspend", "Suspend"],
+        "tenants resume": ["tenants/acme", "Resume"],
+        "clients slow": ["slow", tenant], "queues list": ["queues", tenant], "groups list": ["groups", tenant],
+        "clients list": ["clients", {"Search": "m", "User": "ann", "IP address": HOST, "Node": node}, tenant],
+        "sessions list": ["sessions", {"Search": "m", "User": "ann"}, tenant, "Absent"],
+        "subscriptions list": ["subscriptions", {"Search": "m", "Filter contains": "a", "Matches the topic": "a", "User": "u"},
+                               tenant],
         "subscriptions match": ["subscriptions", {"Matches the topic": "a"}],
         "groups members": ["groups", "$share/g/a"],
         **dict.fromkeys(("clients show", "queues show", "subscriptions show"), ["clients", "meter"]),
         "publish": ["live", "Retain", more, "Base64", {"Payload": "AP8=", "Expiry in seconds": "3600"}, "Publish"],
         "explain": ["explain?client_id=meter&topic=a&bytes=1&expiry_seconds=1&publisher=p&publisher_user=u&retain=true"],
         "trace": ["trace", {"Client id": "m", "Topic filter": "a", "IP address": HOST, "Events a second": "5"}, "Start"],
-        "retained list": ["retained", {"Topic filter": "#"}, "Show"],
+        "retained list": ["retained", {"Topic filter": "#"}, tenant, "Show"],
         "retained show": ["retained", "hello"],
         "retained delete": ["retained?filter=%23", "Delete all matches", typed("everything"), "Delete all matches"],
         "subscriptions remove": ["clients/meter", "Remove", "Remove"],
@@ -115,8 +124,10 @@ def clicks_of_commands(node, definition):
         "histories list": ["history", "Add history", {"Name": "past"}, "Save"],
         "histories read": ["history", {"Topic or filter": "telemetry/#", "Until": "-1s"}, "Show"],
         "connectors replay": ["connectors", "Replay", {"Until": "-1s", "Topic or filter": "telemetry/#"}, "Replay"],
-        "delayed list": ["delayed", {"Topic or filter": "#"}, "Show"],
+        "delayed list": ["delayed", {"Topic or filter": "#"}, tenant, "Show"],
         "delayed cancel": ["delayed", "Remove", "Remove"],
+        "tenants remove": ["tenants", "Remove by name", {"Name": "acme", "Mount": "acme/"}, forget, typed("erase"),
+                           "Remove by name", "Close"],
         "dead list": letters,
         "dead retry": [*letters, "Retry", first, "Retry"],
         "dead clear": [*letters, "Discard", first, "Discard"],

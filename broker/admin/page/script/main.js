@@ -21,6 +21,7 @@ const kViews = [
   {title: 'Retained', names: ['retained'], make: retained_view},
   tabbed('History', {history: kPastTab, delayed: kDelayedTab}),
   tabbed('Access', {users: kUsersTab, rules: kRulesTab, bans: kBansTab, flapping: kFlappingTab}),
+  {title: 'Tenants', names: ['tenants'], make: tenants_view},
   {title: 'Connectors', names: ['connectors'], make: connectors_view},
   tabbed('System', {nodes: kNodesTab, shards: kShardsTab, listeners: kListenersTab,
     config: kConfigurationTab, log: kLogTab}),

@@ -172,6 +172,23 @@ declare namespace Api {
     lag: number; first_id: string; first_topic: string; parts: number;
     kept: number; kept_bytes: number; kept_seconds: number;
   }
+  interface Quotas {
+    connections_max: number; sessions_max: number; retained_bytes_max: number;
+    messages_per_second: number; bytes_per_second: number;
+  }
+  interface Tenant {
+    name: string; state: string; source: string; user: string; role: string; listener: string;
+    mount: string; quotas: Quotas;
+    use: {
+      connections: number; sessions: number; retained_bytes: number; received: number; sent: number;
+      refused_connections: number; refused_sessions: number; refused_retained: number;
+      rate_delays: number;
+    };
+  }
+  interface TenantRemoval {
+    message: string; sessions: number; retained: number; delayed: number; remains: string[];
+    next: string | null; missing: Missing[];
+  }
   interface PastMessage { time: string; position: string; message: Message }
   interface Bucket { time_milliseconds: number; count: number; min: number; mean: number; max: number }
   interface PastPlot {

@@ -18,14 +18,14 @@ const kDelayedTab = {
         () => api('DELETE', `delayed/${id}`).finally(() => load(values_of(chooser))))},
     ];
     const table = new PagedTable('Delayed messages', columns, signal);
-    const load = (/** @type {Arguments} */ {filter}) => {
+    const load = (/** @type {Arguments} */ {filter, tenant}) => {
       if (signal.aborted) return;
-      remember({filter});
-      table.load((page) => api('GET', 'delayed', {filter, ...page, payload_bytes: kPastPayloadBytes}),
-        'No such message waits.');
+      remember({filter, tenant});
+      table.load((page) => api('GET', 'delayed',
+        {filter, tenant, ...page, payload_bytes: kPastPayloadBytes}), 'No such message waits.');
     };
     const chooser = form(load, field('Topic or filter', 'filter', query.filter, {placeholder: '#'}),
-      el('button', {}, 'Show'));
+      search_field('Tenant', 'tenant', query), el('button', {}, 'Show'));
     load(query);
     return [role_note('remove a delayed message'),
       el('section', {class: 'card'}, chooser, table.element)];

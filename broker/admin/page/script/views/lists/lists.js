@@ -87,16 +87,21 @@ function list_view(place) {
   if (id && name !== 'groups') return client_view(place);
   const list = id ? member_list(id) : kLists[name];
   const table = new PagedTable(list.tab, list.columns(() => load()), signal, list.is_ranked);
+  const tabs = el('nav', {class: 'tabs', 'aria-label': 'Lists'});
   const load = () => {
     if (signal.aborted) return;
     const values = values_of(search);
     remember(values);
+    // The choice of a tenant goes along to the other lists.
+    patch(tabs, Object.entries(kLists).map(([key, {tab}]) => el('a',
+      {href: with_query(`#/${key}`, {tenant: values.tenant}), 'aria-current': key === name && 'page'},
+      tab)));
     table.load((page) => list.fetch_page({...values, ...page}),
       Object.keys(values).length ? 'Nothing matches.' : list.empty());
   };
   const search = form(load,
     search_field('Search', 'search', query, list.searches ?? 'Client id'), list.fields?.(query),
-    el('button', {}, 'Refresh'));
+    !id && search_field('Tenant', 'tenant', query), el('button', {}, 'Refresh'));
   let timer = 0;
   search.oninput = () => {
     clearTimeout(timer);
@@ -105,8 +110,7 @@ function list_view(place) {
   load();
   return [
     heading(id || 'Clients', list.text),
-    el('nav', {class: 'tabs', 'aria-label': 'Lists'}, Object.entries(kLists).map(([key, {tab}]) =>
-      el('a', {href: `#/${key}`, 'aria-current': key === name && 'page'}, tab))),
+    tabs,
     el('section', {class: 'card'}, search, table.element, list.act && role_note(list.act)),
   ];
 }

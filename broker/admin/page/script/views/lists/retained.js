@@ -1,4 +1,4 @@
-// Shows the retained topics as a tree, or those that match a filter as a list.
+// Shows the retained topics as a tree, or those of a filter or a tenant as a list.
 
 const kRetainedPayloadBytes = 16_384;
 const kSavedPayloadBytesMax = 4 << 20; // The API gives no more.
@@ -138,12 +138,12 @@ class RetainedPanel {
 
 /** @param {Place} place */
 function retained_view({query, signal}) {
-  let {filter = ''} = query;
+  let {filter, tenant} = query;
   const [listing, acts] = [el('div'), el('div')];
   /** @type {RetainedPanel} */
   const panel = new RetainedPanel(() => {
-    if (!signal.aborted) remember({filter: filter || null, topic: panel.topic || null});
-    if (filter) matches.draw();
+    if (!signal.aborted) remember({filter, tenant, topic: panel.topic || null});
+    if (filter || tenant) matches.draw();
     else tree.draw();
   }, () => reload(''));
   /** @type {TopicTree} */
@@ -155,18 +155,20 @@ function retained_view({query, signal}) {
   ], signal);
   const reload = (/** @type {string} */ topic) => {
     tree.forget();
-    patch(acts, deletion_button('Delete all matches', filter, () => reload('')));
-    listing.replaceChildren((filter ? matches : tree).element);
-    if (filter) {
-      matches.load((page) => api('GET', 'retained', {filter, ...page}), 'Nothing matches.');
+    // A deletion knows no tenant, so it would take more than the list shows.
+    patch(acts, !tenant && deletion_button('Delete all matches', filter, () => reload('')));
+    listing.replaceChildren((filter || tenant ? matches : tree).element);
+    if (filter || tenant) {
+      const choice = {filter: filter || null, tenant: tenant || null};
+      matches.load((page) => api('GET', 'retained', {...choice, ...page}), 'Nothing matches.');
     }
     panel.choose(topic);
   };
   const search = form((values) => {
-    filter = values.filter ?? '';
+    ({filter, tenant} = values);
     reload(panel.topic);
   }, field('Topic filter', 'filter', filter, {type: 'search', placeholder: 'sensors/+/state'}),
-  el('button', {}, 'Show'));
+  search_field('Tenant', 'tenant', query), el('button', {}, 'Show'));
   reload(query.topic ?? '');
   return [
     heading('Retained', 'The last message of each topic, which every new subscriber gets.'),
