@@ -361,3 +361,10 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses publishes because a queue is full, so no subscriber gets them"
           action: "`godwit ctl queues` finds the queue. Bring its client or target back, or raise its limits."
+      - alert: GodwitTenantNearQuota
+        expr: max by (job, namespace, cluster, tenant) (godwit_tenant_quota_used_percent) >= 90
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The tenant {{ $labels.tenant }} uses {{ $value }} % of a quota"
+          action: "`godwit ctl tenants show NAME` says whether it is that of connections, sessions or retained bytes. Raise it, or tell the customer."

@@ -15,7 +15,7 @@ import time
 import unittest
 
 from clients.cluster.test_old_copies import committed_at_others
-from kit import mqtt_packets as mqtt
+from kit import mqtt_packets as mqtt, websocket_client
 from kit.broker import run
 from kit.certificates import Authority
 from kit.members import KEPT, SHARDS, Data, alone, copy_folder, events, lose_disk, steer
@@ -80,10 +80,10 @@ class Causes(WatchedCluster):
     def expect_end(self, *names):
         self.until(lambda: not self.ask(f'ALERTS{{alertname=~"{"|".join(names)}", job="$job"}}'), f"the end of {names}")
 
-    def expect_warning(self, name, node=None):
+    def expect_warning(self, name, node=None, meanwhile=lambda: None):
         """A cause may have passed by now, so it is enough that the tile warned when the last alert fired."""
         self.until(lambda: any(self.color_of(TILES[name], node, at) in ("orange", "red") for at in ("", self._fired_at)),
-                   f"{name} to warn")
+                   f"{name} to warn", meanwhile)
 
     def test_a_node_alone_is_well_too(self):
         del self.nodes[1:]
@@ -331,6 +331,21 @@ class Causes(WatchedCluster):
         self.start_well()
         provider.status = 503
         self.expect_alert("GodwitAuthenticatorDown", self.nodes[0])
+
+    def test_a_tenant_that_fills_its_quota(self):
+        port = self.use_tenant(connections_max=1, messages_per_second=1)
+        self.start_well()
+
+        def knock():
+            with RawClient(port, wrap=websocket_client.wrap()) as further:
+                self.assertEqual(further.connect("further").reason, 0x97)
+
+        client = self.enterContext(RawClient(port, wrap=websocket_client.wrap()))
+        self.assertEqual(client.connect("only", keep_alive=0).reason, 0)
+        self.expect_alert("GodwitTenantNearQuota")
+        self.expect_warning("godwit-tenants: Fullest quota")
+        self.expect_warning("godwit-tenants: Refused by quotas", meanwhile=knock)
+        self.expect_warning("godwit-tenants: Slowed tenants", meanwhile=lambda: client.send_publish("a"))
 
     def feed_webhook(self):
         with RawClient(self.nodes[0].ports.mqtt) as client:

@@ -327,6 +327,12 @@ class Alerts(unittest.TestCase):
         fleet.nodes["a2"]["godwit_publishes_queue_full_total"] = in_bursts(1, 10, 1)
         self.expect(fleet, {5: [], 8: ["QueueRefuses job=godwit instance=a2"], 17: ["DeadLettersWait job=godwit instance=a1"], 21: []})
 
+    def test_a_tenant_near_a_quota_rings_once_and_not_for_a_peak(self):
+        fleet = Fleet().add("a")
+        for tenant, percent in {"near": during(1, 20, 90), "peak": during(1, 10, 100), "below": 89}.items():
+            fleet.set_all("a", f"godwit_tenant_quota_used_percent tenant={tenant}", percent)
+        self.expect(fleet, {15: [], 17: ["TenantNearQuota job=godwit"], 21: []})
+
     def test_the_third_restart_rings(self):
         fleet = Fleet().add("a")
         fleet.nodes["a1"]["godwit_process_start_time_seconds"] = lambda minute: min(minute // 2, 3)

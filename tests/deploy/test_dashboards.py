@@ -23,7 +23,7 @@ class Files(unittest.TestCase):
         self.assertTrue(there == generate.dashboards(), "run deploy/grafana/source/generate.py")
 
     def test_keep_the_names_that_links_rely_on(self):
-        self.assertLessEqual({"godwit", "godwit-node", "godwit-cluster", "godwit-storage"}, set(DASHBOARDS))
+        self.assertLessEqual({"godwit", "godwit-node", "godwit-cluster", "godwit-storage", "godwit-tenants"}, set(DASHBOARDS))
         for board in DASHBOARDS.values():
             self.assertLessEqual({"source", "filter"}, {one["name"] for one in board["templating"]["list"]})
 
@@ -32,6 +32,11 @@ class Files(unittest.TestCase):
             known = {one["name"] for one in board["templating"]["list"]}
             used = set(re.findall(r"\$\{?([a-z]\w*)", str(board)))
             self.assertLessEqual(used, known, uid)
+
+    def test_narrow_each_metric_of_a_tenant_to_the_chosen_ones(self):
+        found = [matchers for _, panel in panels() for target in panel["targets"]
+                 for matchers in re.findall(r"godwit_tenant_\w+(\{.*?\})?", target["expr"])]
+        self.assertEqual({'tenant=~"$tenant"' in matchers for matchers in found}, {True})
 
     def test_leave_no_gap_and_let_no_panels_overlap(self):
         for uid, board in DASHBOARDS.items():
@@ -49,6 +54,7 @@ class Queries(WatchedCluster):
             self.configure(node, {"listener.coap.bind": "127.0.0.1:0", "listener.amqp.bind": "127.0.0.1:0"})
         self.use_key_server()
         self.use_webhook()
+        self.use_tenant(connections_max=10)
         self.start_under_load()
         backup = run("backup", "--directory", str(self.nodes[1].folder), str(self.folder / "backup"))
         self.assertEqual(backup.returncode, 0, backup.stderr)
@@ -67,7 +73,7 @@ class Queries(WatchedCluster):
             raise
 
     def expect_the_variables_to_offer_the_nodes(self):
-        wanted = {"job": [self.job], "instance": sorted(map(instance_of, self.nodes))}
+        wanted = {"job": [self.job], "instance": sorted(map(instance_of, self.nodes)), "tenant": ["acme"]}
         for board in DASHBOARDS.values():
             for variable in (one for one in board["templating"]["list"] if one["type"] == "query"):
                 series, label = re.fullmatch(r"label_values\((.+), (\w+)\)", variable["query"]).groups()

@@ -124,6 +124,15 @@ class WatchedCluster(MembersTest):
             self.configure(node, {f"authenticator.{key}": value for key, value in options.items()})
         return server
 
+    def use_tenant(self, **quotas):
+        """Gives each node the tenant `acme`, which takes the clients of the listener `acme`. Returns that port of the first."""
+        ports = reserve_ports(len(self.nodes))
+        for node, port in zip(self.nodes, ports):
+            options = {"name": "acme", "listener": "acme"} | quotas
+            self.configure(node, {f"tenant.{key}": value for key, value in options.items()}
+                           | {"listener.ws.bind": f"{HOST}:{port}", "listener.ws.name": "acme"})
+        return ports[0]
+
     def start_under_load(self):
         """Returns when Prometheus sees three ready nodes, and messages that go through the disks."""
         first, second, _ = self.nodes
@@ -162,7 +171,7 @@ class WatchedCluster(MembersTest):
     def filled_in(self, expression, node=None):
         """Does what Grafana does with the variables, if this job and all its instances are chosen."""
         values = {"job": self.job, "instance": f"({'|'.join(map(instance_of, self.nodes))})",
-                  "node": instance_of(node or self.nodes[0]), "__rate_interval": "1m"}
+                  "node": instance_of(node or self.nodes[0]), "tenant": ".+", "__rate_interval": "1m"}
         return shortened(re.sub(r"\$(\w+)", lambda found: values[found[1]], expression))
 
     def ask(self, expression, node=None, at=""):

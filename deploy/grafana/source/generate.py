@@ -2,7 +2,8 @@
 """Writes the dashboards of deploy/grafana from the YAML files beside this one.
 
 A YAML file has a dashboard's `uid`, `title` and `help`, the `tiles` of its first row, and further
-`rows` of plots. With `one_node`, the dashboard shows one node at a time. A panel has these keys:
+`rows` of plots. With `one_node`, the dashboard shows one node at a time. With `by_tenant`, it has a
+variable that narrows the metrics godwit_tenant_*. A panel has these keys:
 
     title, help   what it shows, and what to do about it
     unit          a unit of Grafana, or `rate` for events a second; by default a plain number
@@ -50,8 +51,11 @@ def matchers_of(board: Json, panel: Json) -> str:
 
 
 def narrowed(expression: str, matchers: str) -> str:
-    return METRIC.sub(lambda metric: f"{metric[1]}{{{', '.join(filter(None, (metric[2], matchers)))}}}",
-                      " ".join(expression.split()))
+    def with_matchers(metric: re.Match[str]) -> str:
+        tenant = 'tenant=~"$tenant"' if metric[1].startswith("godwit_tenant_") else ""
+        return f"{metric[1]}{{{', '.join(filter(None, (metric[2], matchers, tenant)))}}}"
+
+    return METRIC.sub(with_matchers, " ".join(expression.split()))
 
 
 def tile(panel: Json, matchers: str) -> Json:
@@ -129,11 +133,15 @@ def choice(name: str, label: str, query: str, several: bool) -> Json:
 
 def variables_of(board: Json) -> list[Json]:
     instances = 'label_values(godwit_build_info{job=~"$job"}, instance)'
+    # With `.+` for All, a query does not grow with the number of tenants.
+    tenant = choice("tenant", "Tenant", 'label_values(godwit_tenant_connections{job=~"$job"}, tenant)',
+                    several=True) | {"allValue": ".+"}
     return [
         {"name": "source", "label": "Prometheus", "type": "datasource", "query": "prometheus"},
         choice("job", "Job", "label_values(godwit_build_info, job)", several=True),
         choice("node", "Instance", instances, several=False) if board.get("one_node")
         else choice("instance", "Instance", instances, several=True),
+        *([tenant] if board.get("by_tenant") else []),
         {"name": "filter", "label": "Only", "type": "adhoc", "datasource": SOURCE, "filters": [],
          "description": "If one job has several clusters, choose one by a label such as namespace."},
     ]
