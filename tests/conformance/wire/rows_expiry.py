@@ -11,7 +11,7 @@ BRIEF = {"message_expiry_interval": 1}
 def wait_for_the_end_of_brief_messages(server):
     """Waits until the messages that were published with BRIEF have expired."""
     publisher = server.connect("brief")
-    topic = f"$brief/{server.id()}"
+    topic = f"{server.ASIDE}brief/{server.id()}"
     # The wait runs twice, since a server that counts whole seconds may be a second late.
     for _ in range(2):
         publisher.publish(topic, b"brief", 1, True, BRIEF)

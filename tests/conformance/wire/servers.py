@@ -41,19 +41,23 @@ class Visit:
     With `is_spread`, the connections are at several nodes or threads. Packets may then still be in flight
     after the answer to a ping, and a request that involves other nodes is answered after later
     requests.
+
+    Two visits with the same `serial` have the same names.
     """
 
+    ASIDE = "$"  # No filter of a row matches a topic that begins so.
     # These settings make a persistent session, in 5.0 and in 3.1.1.
     KEPT = {"clean": False, "properties": {"session_expiry_interval": 300}}
     _serials = itertools.count(1)
 
-    def __init__(self, ports, deadline, strict, is_spread=False):
+    def __init__(self, ports, deadline, strict, is_spread=False, serial=None):
         self.host = "127.0.0.1"
         self._ports = ports  # The ports of a cluster take turns.
         self.deadline = deadline
         self.strict = strict
         self.is_spread = is_spread
-        self._serial = next(self._serials)
+        self._serial = serial or next(self._serials)
+        self._markers = itertools.count(1)
         self._clients = []
 
     def __enter__(self):
@@ -103,7 +107,7 @@ class Visit:
 
         The messages must be few: a server may send many in portions, with others in between.
         """
-        marker = f"$marker{self._serial}/{next(self._serials)}"
+        marker = f"{self.ASIDE}marker{self._serial}/{next(self._markers)}"
         self.connect("marker").publish(marker, b"marker", qos=1, retain=True)
         return client.at_subscribe(filters, marker, options, properties)
 
