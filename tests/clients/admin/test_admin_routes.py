@@ -11,6 +11,7 @@ from kit.members import KEPT, address_of, log_of
 from kit.released import first_release_in
 
 SESSION, QUEUE, SUBSCRIPTIONS = (f"/sessions/{{client_id}}{part}" for part in ("", "/queue", "/subscriptions"))
+TENANT = "/tenants/{name}"
 ONE_AT_A_TIME = {"clean": False, "properties": {"session_expiry_interval": 3600, "receive_maximum": 1}}
 
 
@@ -30,7 +31,7 @@ class Tour:
     def tour(self):
         for part in (self.find_clients, self.show_and_disconnect, self.end_sessions, self.queues, self.subscriptions,
                      self.groups, self.retained, self.users, self.rules, self.bans, self.traces, self.tree,
-                     self.watches, self.listeners, self.nodes_and_backups):
+                     self.watches, self.listeners, self.tenants, self.nodes_and_backups):
             with self.subTest(part.__name__):
                 part()
 
@@ -198,6 +199,29 @@ class Tour:
                          [{"kind": "client", "name": "banned", "expires_in_seconds": None, "reason": "why"}])
         self.admin.call("DELETE", "/bans/{kind}/{name}", kind="client", name="banned")
         self.connected(self.there, "banned")
+
+    def tenants(self):
+        def reason():
+            return self.attempt(self.there, "rent", **login)[1].reason
+
+        login = {"user_name": "acme-1", "password": b"x"}
+        self.admin.call("PUT", "/users/{name}", name="acme-1", password="x")
+        self.expect_missing(self.admin.call("PUT", TENANT, name="acme", user="acme-*", connections_max=5))
+        client = self.connected(self.there, "rent", **login, **KEPT)
+        client.publish("t", b"x", qos=1, retain=True)
+        shown = self.expect_missing(self.admin.get(TENANT, name="acme"))
+        self.assertEqual((shown["quotas"]["connections_max"], shown["use"]["connections"]), (5, 1))
+        self.assertEqual(self.admin.column("topic", "/retained", tenant="acme"), ["tenants/acme/t"])
+        self.expect_missing(self.admin.call("POST", TENANT + "/suspend", name="acme"))
+        client.expect_closed()
+        self.assertEqual((reason(), self.admin.column("state", "/tenants")), (0x8A, ["suspended"]))
+        self.expect_missing(self.admin.call("POST", TENANT + "/resume", name="acme"))
+        self.absent(self.there, "rent", **login)
+        last = self.admin.call("DELETE", TENANT, name="acme", forget=True)
+        while last["next"] is not None:
+            last = self.admin.call("DELETE", TENANT, name="acme", forget=True, cursor=last["next"])
+        self.assertEqual((last["sessions"], last["retained"], self.admin.items("/tenants")), (1, 1, []))
+        self.admin.call("DELETE", "/users/{name}/stored", name="acme-1")
 
     def traces(self):
         trace = self.expect_missing(self.admin.call("POST", "/traces", client_id="traced"))["id"]
