@@ -183,12 +183,12 @@ class Choice(LoginTest):
 
 
 class NamesAndMounts(LoginTest):
-    def check(self, tables):
-        return run("config", "check", "--config", self.godwit.write("checked.toml", self.godwit.file(tables)),
+    def check(self, tables, **options):
+        return run("config", "check", "--config", self.godwit.write("checked.toml", self.godwit.file(tables, **options)),
                    "--directory", str(self.godwit.folder / "checked"))
 
-    def expect_bad_file(self, tables, word):
-        done = self.check(tables)
+    def expect_bad_file(self, tables, word, **options):
+        done = self.check(tables, **options)
         self.assertEqual(done.returncode, 2, tables)
         self.assertIn(word, done.stderr)
 
@@ -204,6 +204,11 @@ class NamesAndMounts(LoginTest):
             self.store(name)
             self.assertEqual(self.mount_for(name), f"tenants/{name}/")
         self.assertEqual(self.admin.column("name", "/tenants"), sorted(GOOD_NAMES))
+
+    def test_a_file_refuses_selectors_that_take_nobody_or_the_clients_of_another(self):
+        self.expect_bad_file(tenant("wide", user="a*") + tenant("narrow", user="ab"), "wide")
+        self.assertEqual(self.check(tenant("bare")).returncode, 0)
+        self.expect_bad_file(tenant("bare"), "tenants.attribute", attribute="")
 
     def test_a_file_has_at_most_64_tenants(self):
         tables = [tenant(f"t{number}") for number in range(65)]

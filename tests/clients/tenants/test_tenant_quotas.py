@@ -121,14 +121,17 @@ class Quotas:
         self.expect_percent("r", 75)
         self.assertEqual(self.retain(clients[3], "r/4"), 0)
 
-    def test_wills_delays_and_others_count_for_retained_bytes_and_are_not_refused(self):
+    def test_wills_due_messages_and_others_count_for_retained_bytes_and_are_not_refused(self):
         clients, size = self.fill_retained("w")
-        self.client("w", at=3, will=mqtt.Will("r/4", PAYLOAD, qos=1, retain=True)).cut()
+        self.assertEqual(self.retain(clients[1], "$delayed/1/r/5"), QUOTA_EXCEEDED)
+        self.store("w")
         self.assertEqual(self.retain(clients[1], "$delayed/1/r/5"), 0)
+        self.store("w", retained_bytes_max=4 * size)
+        self.client("w", at=3, will=mqtt.Will("r/4", PAYLOAD, qos=1, retain=True)).cut()
         self.assertEqual(self.retain(self.client(None, at=2), "tenants/w/r/6"), 0)
         self.admin.publish("tenants/w/r/7", PAYLOAD.decode(), retain=True)
         self.eventually(lambda: self.retained("w"), [f"r/{number}" for number in range(8)])
-        self.expect_use("w", retained_bytes=8 * size, refused_retained=0)
+        self.expect_use("w", retained_bytes=8 * size, refused_retained=1)
 
     def check_rate(self, name, **quota):
         """The quota lets about RATE of these messages pass in a second, from all clients together."""
@@ -199,7 +202,7 @@ class ThreeThreads(OneNode, QuotaTest):
 class Cluster(Quotas, QuotaTest):
     BASE = NO_SYS + DELAYS
     COUNT = WITH_EDGE
-    SETTLE_SECONDS = 4  # So long the sum may pass the rate.
+    SETTLE_SECONDS = 3  # So long the sum may pass the rate.
 
     def test_counts_follow_a_killed_node_and_the_new_leaders(self):
         self.store("lost", connections_max=4)
