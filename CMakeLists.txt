@@ -37,6 +37,7 @@ foreach(
   broker/mqtt
   storage
   broker/access
+  broker/tenancy
   broker/session
   broker/routing
   broker/access/crypto

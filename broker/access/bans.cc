@@ -89,8 +89,13 @@ std::optional<BanKind> Bans::find(const Who& who, Instant now) const {
     return holds(names_by_kind_.at(static_cast<std::size_t>(kind)), name);
   };
   // A device whose id is its user name must not get around the ban by a gateway.
+  const auto id_of_user = [&] {
+    const std::string_view tenant = mqtt::tenant_of(who.client_id);
+    return tenant.empty() ? std::string(who.user_name)
+                          : mqtt::stored_client_id({tenant, who.user_name});
+  };
   if (names(BanKind::kClient, who.client_id) ||
-      (mqtt::is_of_gateway(who.client_id) && names(BanKind::kClient, who.user_name))) {
+      (mqtt::is_of_gateway(who.client_id) && names(BanKind::kClient, id_of_user()))) {
     return BanKind::kClient;
   }
   if (names(BanKind::kUser, who.user_name)) {

@@ -16,6 +16,8 @@ add_room(admin
           api/routes/session_change.cc api/routes/trace_routes.cc
           api/history/delayed_routes.cc api/history/history_read.cc api/history/past_routes.cc
           api/history/plot.cc api/history/replay.cc
+          api/access/tenant_records.cc api/access/tenant_removal.cc api/access/tenant_routes.cc
+          agent/tenant_exchange.cc agent/questions/remains.cc
           api/routes/history_routes.cc metrics/history.cc
           metrics/metric_sums.cc metrics/metrics_text.cc metrics/process_metrics.cc
           metrics/sys_topics.cc metrics/thread_times.cc
@@ -33,8 +35,10 @@ add_room(admin
           api/history/history_read.h api/history/plot.h api/history/replay.h
           metrics/metric_sums.h metrics/metrics_text.h metrics/process_metrics.h
           metrics/history.h metrics/sys_topics.h metrics/thread_times.h
+          api/access/tenant_records.h api/access/tenant_removal.h
+          agent/tenant_exchange.h agent/questions/tenant_questions.h agent/questions/remains.h
           page/page.h
-  MAY_USE base mqtt access session records shard front http connector membership
+  MAY_USE base mqtt access session records shard front http connector membership tenancy
   PACKAGES fmt::fmt prometheus-cpp::core
   PUBLIC_PACKAGES nlohmann_json::nlohmann_json)
 

@@ -21,6 +21,7 @@
 #include "broker/net/layers/tls/tls_settings.h"
 #include "broker/routing/retained/retained_store.h"
 #include "broker/session/limits.h"
+#include "broker/tenancy/definition.h"
 
 namespace godwit::config {
 
@@ -289,6 +290,8 @@ struct Config {
   std::vector<front::StampRule> stamps = {};
   std::vector<front::GroupRule> groups = {};
   front::DelayedLimits delayed = {};
+  tenancy::Options tenant_options = {};
+  std::vector<tenancy::Definition> tenants = {};
   ConnectorSettings connector_settings = {};
 
   [[nodiscard]] bool has_disk() const { return storage.enabled && !cluster.is_edge(); }

@@ -3,6 +3,7 @@ add_room(front
           common/probe.cc common/queue_rules.cc
           common/rates/rate_ledger.cc common/rates/rate_plan.cc common/writes/topic_ways.cc
           connections/admission/rate_gate.cc delivery/throttle.cc
+          connections/admission/tenant_gate.cc delivery/mounting.cc
           connections/admission/admission.cc connections/admission/admission_report.cc
           connections/admission/admission_window.cc connections/auth_flow.cc
           connections/client_ids.cc connections/connect_flow.cc connections/lifecycle.cc
@@ -39,6 +40,7 @@ add_room(front
           common/rates/rate_plan.h common/rates/selector.h common/writes/unstored_values.h
           common/writes/retained_writes.h common/writes/topic_ways.h
           connections/admission/rate_gate.h connections/admission/assigned_ids.h delivery/throttle.h
+          connections/admission/tenant_gate.h delivery/mounting.h retained/retained_tallies.h common/rates/membership.h
           connections/admission/admission.h connections/admission/admission_report.h
           connections/admission/admission_window.h connections/admission/patience.h
           connections/auth_flow.h connections/client_ids.h connections/connect_flow.h
@@ -72,13 +74,13 @@ add_room(front
           state/client_events.h state/closings.h state/connect_packet.h state/connection.h state/connector_peer.h
           state/in_shard.h state/peer.h state/pending_connect.h state/session_table.h state/timers.h
           state/topic_aliases.h state/write_buffer.h
-  MAY_USE base mqtt session routing access records
+  MAY_USE base mqtt session routing access records tenancy
   PACKAGES nlohmann_json::nlohmann_json)
 
 # A message passes through these sources. In one batch, the functions marked `flatten` can inline
 # their whole path; `noinline` keeps the rare branches out of them.
 add_batch(front message_path
-  SOURCES dispatch.cc front.cc delivery/delivery.cc delivery/publish_layouts.cc delivery/wire.cc
+  SOURCES dispatch.cc front.cc delivery/delivery.cc delivery/mounting.cc delivery/publish_layouts.cc delivery/wire.cc
           fanout/fanout.cc fanout/long_fanouts.cc fanout/qos0_queues.cc fanout/sender_stamp.cc
           fanout/receivers.cc packets/ack_flow.cc
           packets/publish_flow.cc state/connection.cc state/session_table.cc state/write_buffer.cc)

@@ -77,6 +77,28 @@ void Front::identified(ConnectionIndex index, PeerIdentity identity, Turn& turn)
 
 const Connection& Front::at(ConnectionIndex index) const { return parts_->connections.at(index); }
 
+[[gnu::flatten]] bool Front::Parts::holds_or_mounts(Connection& connection, mqtt::Frame& frame,
+                                                    Instant now) {
+  if (connection.is_metered && throttle.holds(connection, frame)) {
+    return true;
+  }
+  if (connection.is_mounted && !mounting.mount(connection, frame)) {
+    lifecycle.malformed(connection, mounting.error());
+    take_own_mail(now);
+    return true;
+  }
+  if (holds(connection, frame, now)) {
+    return true;
+  }
+  if (connection.is_metered) {
+    throttle.passed(connection);
+  }
+  if (connection.is_mounted && frame.type == mqtt::PacketType::kPublish) {
+    connection.membership().account().received.fetch_add(1, std::memory_order_relaxed);
+  }
+  return false;
+}
+
 [[gnu::flatten]] std::size_t Front::receive(ConnectionIndex index, std::span<const std::byte> input,
                                             Turn& turn) {
   Parts& parts = *parts_;
@@ -86,8 +108,7 @@ const Connection& Front::at(ConnectionIndex index) const { return parts_->connec
   connection.has_held_packet = connection.has_held_packet && connection.waits_for_drain;
   std::size_t used = 0;
   while (used < input.size() && parts.wants_input(connection)) {
-    const auto frame =
-        mqtt::next_frame(input.subspan(used), packet_size_max(connection, parts.settings));
+    auto frame = mqtt::next_frame(input.subspan(used), packet_size_max(connection, parts.settings));
     if (!frame) {
       const auto type = static_cast<mqtt::PacketType>(std::to_integer<unsigned>(input[used]) >> 4U);
       refuse_frame(parts, connection, type, frame.error());
@@ -101,12 +122,14 @@ const Connection& Front::at(ConnectionIndex index) const { return parts_->connec
       parts.end_turn_of(connection);
       break;
     }
-    if (connection.is_metered ? parts.holds_metered(connection, **frame, turn.now)
-                              : parts.holds(connection, **frame, turn.now)) {
+    const std::size_t size = (*frame)->bytes.size();
+    if (connection.is_metered || connection.is_mounted
+            ? parts.holds_or_mounts(connection, **frame, turn.now)
+            : parts.holds(connection, **frame, turn.now)) {
       break;
     }
     --share.packets;
-    used += (*frame)->bytes.size();
+    used += size;
     dispatch(parts, connection, **frame, turn.now);
     parts.take_own_mail(turn.now);
   }

@@ -37,7 +37,7 @@ Front::Parts::Parts(const FrontSettings& its_settings,
       retained_home(settings, mailroom, link, probe),
       retained(settings, sessions, delivery, retained_home, mailroom, link, probe),
       retained_quota(
-          {settings, connections, retained_home, pending_retained, link, mailroom, wire}),
+          {settings, connections, retained_home, pending_retained, link, mailroom, wire, log}),
       shared(settings, sessions, delivery, ledger, mailroom),
       group_storage(settings, link, mailroom, routes, probe),
       groups({settings, shared, group_storage, group_nodes, mailroom, index, probe}),
@@ -81,7 +81,8 @@ Front::Parts::Parts(const FrontSettings& its_settings,
       ack_flow({settings, delivery, ledger, retained, durable, lifecycle, wire, probe}),
       directory({settings, sessions, index, groups, retained_home, lifecycle, turn_time}),
       steering({settings, connections, sessions, subscriptions, retained, delivery, lifecycle, link,
-                probe, stages, turn_time, events}),
+                probe, stages, turn_time, events},
+               retained_home),
       operator_publishes({settings, policy, acceptance, fanout, retained_home, pending_acks, probe,
                           turn_time, way_waits, publish_flow.delays()}) {
   if (settings.retained_writes == nullptr) {
@@ -112,14 +113,6 @@ void Front::Parts::take_own_batch(Instant now) {
   for (const ControlMail& own : mailroom.take_own()) {
     take_control(*this, own, now);
   }
-}
-
-bool Front::Parts::holds_metered(Connection& connection, const mqtt::Frame& frame, Instant now) {
-  if (throttle.holds(connection, frame) || holds(connection, frame, now)) {
-    return true;
-  }
-  throttle.passed(connection);
-  return false;
 }
 
 void Front::Parts::advance_fanouts(Instant now) {

@@ -64,9 +64,10 @@ struct Front::Parts {
            retained_quota.holds(connection, frame, now) || way_waits.holds(connection, frame) ||
            group_leaves.holds(connection, frame) || large_publishes.holds(connection, frame, now);
   }
-  // Does the same for a connection with a rate, whose packet may also wait for that.
-  [[nodiscard, gnu::cold, gnu::noinline]] bool holds_metered(Connection& connection,
-                                                             const mqtt::Frame& frame, Instant now);
+  // Does the same for a connection with a rate or a tenant. The packet may also wait for the rate,
+  // and is replaced by the mounted one. If it cannot be mounted, the connection ends.
+  [[nodiscard, gnu::noinline]] bool holds_or_mounts(Connection& connection, mqtt::Frame& frame,
+                                                    Instant now);
   [[nodiscard]] bool holds_for_session(Connection& connection, const mqtt::Frame& frame,
                                        Instant now) {
     const SessionSlot* slot = connection.slot();
@@ -107,7 +108,7 @@ struct Front::Parts {
            !connection.is_connector;
   }
 
-  FrontSettings settings;  // Only bans, revocations, rates and the id of the node change.
+  FrontSettings settings;  // Only bans, revocations, rates, tenants and the node's id change.
   access::Policy policy;   // Replaced as a whole; the parts below refer to this member.
   const Log log;
   Instant turn_time;  // Calls that can end a connection set it, for what an operator is told.
@@ -123,6 +124,7 @@ struct Front::Parts {
   ClientIds client_ids;
   Timers timers;
   Wire wire;
+  Mounting mounting{settings};
   Throttle throttle;
   RateGate rate_gate{{settings, throttle, log}};
   GatewayPort gateway_port{{settings, policy, connections, wire, probe, throttle}};

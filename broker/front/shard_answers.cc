@@ -25,6 +25,8 @@ struct TakeEvent {
         return ReasonCode::kClientIdentifierNotValid;  // P-17
       case records::OpenRefusal::kNoRoom:
         return ReasonCode::kServerBusy;
+      case records::OpenRefusal::kTenantFull:
+        return ReasonCode::kQuotaExceeded;
       case records::OpenRefusal::kAttachmentEnded:
       case records::OpenRefusal::kTakenOver:
         break;

@@ -1,6 +1,7 @@
 add_room(node
   SOURCES listeners/gateway_settings.cc listeners/listeners.cc node.cc reload.cc serve.cc shutdown.cc start_log.cc
           admin/administration.cc admin/current_logins.cc admin/live_access.cc admin/node_host.cc
+          admin/tenant_census.cc admin/tenant_metrics.cc
           connectors/connector_metrics.cc connectors/connectors.cc connectors/plan.cc
           connectors/letter_topics.cc connectors/slot.cc connectors/survey.cc
           listeners/amqp_supervisor.cc listeners/io_settings.cc listeners/listener_facts.cc
@@ -18,7 +19,7 @@ add_room(node
           shards/workers/lent_turns.cc shards/workers/worker_threads.cc
   HEADERS listeners/gateway_settings.h listeners/listeners.h node.h reload.h serve.h start_log.h
           admin/administration.h admin/current_logins.h admin/live_access.h
-          admin/login_gate.h admin/node_host.h
+          admin/login_gate.h admin/node_host.h admin/tenant_census.h admin/tenant_metrics.h
           connectors/connector_metrics.h connectors/connectors.h connectors/plan.h
           connectors/letter_topics.h connectors/slot.h connectors/survey.h
           listeners/amqp_supervisor.h listeners/io_settings.h listeners/listener_facts.h
@@ -35,7 +36,7 @@ add_room(node
           store/edge_store.h store/stored_shards.h store/volatile_store.h
           shards/workers/lent_turns.h shards/workers/mail_budget.h shards/workers/worker_threads.h
   MAY_USE base os mqtt access crypto routing front records session shard gateway coap door net admin storage rocksdb membership replica
-          shard_server peer transport otlp config relay child connector runner login chain
+          shard_server peer transport otlp config relay child connector runner login chain tenancy
   PACKAGES fmt::fmt nlohmann_json::nlohmann_json)
 
 add_batch(node wiring COLD

@@ -11,6 +11,7 @@
 #include "base/os/version.h"
 #include "broker/config/address.h"
 #include "broker/config/sources/sizing.h"
+#include "broker/node/admin/tenant_metrics.h"
 #include "broker/node/listeners/gateway_settings.h"
 #include "broker/node/listeners/io_settings.h"
 #include "broker/node/listeners/listener_facts.h"
@@ -120,8 +121,7 @@ Node::Node(config::Loaded loaded, const Needs& needs, std::unique_ptr<ShardStore
           config_.limits.connections_max, os::raise_open_files_limit(), files_of_others(config_))),
       connection_limit_(connections_max_),
       listener_probe_(service_metrics_),
-      access_(files_.access, config_.access,
-              {ports_, needs.clock, pool_, logins_, *shards_, service_}) {
+      access_(files_.access, config_, {ports_, needs.clock, pool_, logins_, *shards_, service_}) {
   build_io_shares();
   build_http();
   build_control();
@@ -247,6 +247,8 @@ void Node::build_administration(config::Origins origins) {
       [this](MetricSheet& sheet) {
         connectors_->add_metrics(sheet);
         chain_.add_metrics(sheet);
+        // Only this thread replaces the tenants, so their names outlive the sheet.
+        add_tenant_metrics(*access_.state()->tenants, sheet);
       });
   const auto listeners = [this] {
     return describe_listeners(config_, reload_->running().rates, bound_, connections_max_);
@@ -367,6 +369,7 @@ void Node::build_service() {
     needs_.sink.report_suppressed();
     distributor_->look(needs_.clock.now());
     sys_topics_->sample();
+    access_.count_sessions();
     administration_->look();
     connectors_->look();
     ClusterView& cluster = shards_->cluster();

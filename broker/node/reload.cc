@@ -198,7 +198,7 @@ void Reload::apply(const config::Config& wanted, const config::LoadedFiles& file
   running_ = wanted;
   needs_.sink.set_level(wanted.log.level);
   needs_.sink.set_format(wanted.log.format);
-  needs_.access.set_files(files.access, wanted.access);
+  needs_.access.set_files(files.access, wanted);
   needs_.administration.set_tokens(files.tokens, wanted);
   needs_.connectors.configure(wanted);
   needs_.access.set_rates(front::RatePlan::make(wanted.rates, wanted.flapping));

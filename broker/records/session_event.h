@@ -37,6 +37,7 @@ enum class OpenRefusal : std::uint8_t {
   kNotAuthorized,    // The session belongs to another principal (P-17): 0x85.
   kNoRoom,           // The session would be new, and sessions are at their memory limit: 0x89.
   kTakenOver,        // The registered client has a newer connection elsewhere: 0x8E.
+  kTenantFull,       // The session would be new, and its tenant is at its quota: 0x97.
 };
 struct OpenRefused {
   Attachment attachment;

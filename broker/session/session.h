@@ -31,6 +31,7 @@ struct Session {
   std::uint32_t expiry_interval_seconds = 0;
   bool by_certificate = false;  // A client certificate has proven the user name on a connection.
   bool is_connector = false;
+  bool has_no_tenant = true;
   // The epoch that the client id's home has given to this ownership of the session (P-12).
   std::uint64_t epoch = 0;
 
@@ -41,7 +42,9 @@ struct Session {
   PacketIdSet received_qos2;
 
   [[nodiscard]] bool is_persistent() const { return expiry_interval_seconds != 0; }
-  [[nodiscard]] access::Subject subject() const { return {principal, key.client_id, is_connector}; }
+  [[nodiscard]] access::Subject subject() const {
+    return {principal, key.client_id, is_connector, has_no_tenant};
+  }
 };
 
 }  // namespace godwit::session

@@ -16,8 +16,8 @@ add_room(shard
           delivery/current_entry.h delivery/copies.h delivery/itineraries.h delivery/groups.h
           history/histories.h history/history_scan.h history/topic_terms.h maintenance/split.h
           state/bodies.h state/durable_session.h state/lanes.h state/members.h state/outboxes.h
-          state/queue.h state/retained/retained_reads.h state/retained/retained_sweep.h state/sessions.h state/wills.h
+          state/queue.h state/retained/retained_reads.h state/retained/retained_sweep.h state/sessions.h state/counts/tenant_sessions.h state/wills.h
           store/payload_rows.h store/payload_uses.h store/state_reader.h store/state_writer.h
-          state/held_grants.h delivery/setup.h state/expiries.h state/retained/superseded.h
+          state/counts/held_grants.h delivery/setup.h state/expiries.h state/retained/superseded.h
   MAY_USE base mqtt access session routing records storage
   PACKAGES fmt::fmt)

@@ -59,6 +59,7 @@ enum class Feature : std::uint8_t {
   kParts,
   kRetainedOnDisk,
   kHistories,
+  kTenants,
 };
 
 struct FeatureRow {
@@ -96,6 +97,7 @@ inline constexpr auto kFeatures = std::to_array<FeatureRow>({
     {Feature::kParts, 4, "Queues in parts, and shared groups that refuse when they are full"},
     {Feature::kRetainedOnDisk, 4, "Retained payloads that are read from the disk of a replica"},
     {Feature::kHistories, 4, "Histories and delayed messages"},
+    {Feature::kTenants, 4, "Tenants"},
 });
 
 [[nodiscard]] constexpr const FeatureRow& row_of(Feature feature) {

@@ -1,12 +1,15 @@
 // Decodes any bytes as a stream of packets. The first byte picks version, sender and limits. A
 // decoded packet must survive encoding and decoding unchanged, and all its lists can be walked.
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <string>
 
 #include "base/check.h"
 #include "broker/mqtt/codec/decoder.h"
 #include "broker/mqtt/codec/encode/tailored_publish.h"
 #include "broker/mqtt/codec/encoder.h"
+#include "broker/mqtt/codec/publish_parts.h"
 #include "tests/unit/mqtt/describe.h"
 
 namespace godwit::mqtt {
@@ -100,6 +103,46 @@ void check_tailored(const Publish& publish, const DecodeContext& context) {
   }
 }
 
+// Checks that a prefix changes only the topics, and makes no malformed packet valid.
+void check_prefix(const Frame& frame, DecodeContext context) {
+  const std::string prefix(130, 'p');  // Each size needs another byte with it.
+  context.limits = {kPacketSizeCeiling, UINT16_MAX, UINT16_MAX};
+  const auto before = decode_publish(frame, context);
+  PublishParts parts;
+  if (!find_parts(frame, is_v5(context.version), parts)) {
+    CHECK(!before);
+    return;
+  }
+  if (parts.topic_size == 0 ||
+      std::max(parts.topic_size, parts.response_size) + prefix.size() > UINT16_MAX) {
+    return;
+  }
+  Frame changed = frame;
+  Bytes buffer;
+  if (parts.response_at != 0) {
+    change_topics(changed, parts, {prefix, prefix}, buffer);
+  } else {
+    prefix_topic(changed, parts, prefix, buffer);
+  }
+  CHECK(next_frame(changed.bytes, kPacketSizeCeiling).value()->body.size() == changed.body.size());
+  const auto after = decode_publish(changed, context);
+  CHECK(after.has_value() == before.has_value());
+  if (!after) {
+    return;
+  }
+  CHECK(after->topic.text() == prefix + std::string(before->topic.text()));
+  CHECK(as_text(after->payload) == as_text(before->payload));
+  if (const auto response = before->properties.text(PropertyId::kResponseTopic)) {
+    CHECK(after->properties.text(PropertyId::kResponseTopic) == prefix + std::string(*response));
+    Bytes again;
+    CHECK(find_parts(changed, true, parts));
+    change_topics(changed, parts, {.response_cut = prefix.size()}, again);
+    CHECK(decode_publish(changed, context).value().properties == before->properties);
+  } else {
+    CHECK(after->properties == before->properties);
+  }
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
@@ -114,6 +157,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       return 0;
     }
     rest = rest.subspan((*frame)->bytes.size());
+    if ((*frame)->type == PacketType::kPublish) {
+      check_prefix(**frame, context);
+    }
     const auto packet = decode_packet(**frame, context);
     if (!packet) {
       check_error(packet.error(), **frame);

@@ -9,6 +9,7 @@
 
 #include "broker/front/common/rates/rate_ledger.h"
 #include "broker/front/common/writes/retained_writes.h"
+#include "broker/front/connections/steering/steering.h"
 #include "tests/testkit/world_shards.h"
 
 namespace godwit::testkit {
@@ -166,6 +167,16 @@ void FrontWorld::set_policy(const access::Policy& policy) {
   for (Thread& thread : threads_) {
     front::Turn turn{now_};
     thread.front->set_policy(policy, turn);
+    finish_turn(thread, turn);
+  }
+}
+
+void FrontWorld::set_tenants(const std::shared_ptr<const tenancy::Tenants>& tenants,
+                             std::span<const std::string> changed) {
+  for (Thread& thread : threads_) {
+    front::Turn turn{now_};
+    thread.front->steering(turn).set_tenants(tenants, changed);
+    thread.front->tick(turn);
     finish_turn(thread, turn);
   }
 }

@@ -116,6 +116,9 @@ class FrontWorld {
   void tell(records::Answer answer) { threads_.front().answers.push_back(std::move(answer)); }
   // Sets the access policy of every front and of the shards.
   void set_policy(const access::Policy& policy);
+  // Sets the tenants of every front. `changed` is as for Steering::set_tenants.
+  void set_tenants(const std::shared_ptr<const tenancy::Tenants>& tenants,
+                   std::span<const std::string> changed);
 
   [[nodiscard]] Instant now() const { return now_; }
   [[nodiscard]] WorldShards& shards() { return *shards_; }

@@ -31,6 +31,9 @@ class Logins {
   [[nodiscard]] virtual bool is_removed(const SessionOwner& owner) const {
     return !can_log_in(owner);
   }
+  // Says whether a tenant may have one more persistent session, and then counts that. Only the
+  // thread of the shard server calls it.
+  [[nodiscard]] virtual bool admit_session(std::string_view /*tenant*/) const { return true; }
 };
 
 // Says where listeners take user names from client certificates.

@@ -99,6 +99,8 @@ std::optional<Decision> Policy::decision(const Subject& subject, const Request& 
 
 bool Policy::uses_grants() const { return rules_->uses_grants(); }
 
+bool Policy::names_tenants() const { return rules_->names_tenants(); }
+
 std::map<std::string, std::string> Policy::attributes() const { return rules_->attributes(); }
 
 bool Policy::allows_all() const { return rules_->allows_all(); }

@@ -12,7 +12,8 @@
 //   allow             everyone         any         devices/%c/#
 //   deny              client probe-7   publish     alarms/+
 //
-// "who" is one of `user NAME`, `client ID`, `role NAME`, `anonymous`, `authenticated`, `everyone`.
+// "who" is one of `user NAME`, `client ID`, `role NAME`, `tenant NAME`, `tenant *`, `anonymous`,
+// `authenticated`, `everyone`.
 // "what" is one of `publish`, `subscribe` (which also covers delivery), `any`, and in a deny
 // `filter`, which refuses a SUBSCRIBE with exactly this filter. %c stands for the client id, %u for
 // the user name and %{NAME} for an attribute, each as a whole level (pattern.h).
@@ -112,6 +113,7 @@ class Policy {
                                                  mqtt::TopicName topic) const;
   // Returns true if a rule has a role or an attribute, which version 0.2.0 cannot read.
   [[nodiscard]] bool uses_grants() const;
+  [[nodiscard]] bool names_tenants() const;
   // Returns the attributes that the rules name, each with one such rule.
   [[nodiscard]] std::map<std::string, std::string> attributes() const;
 

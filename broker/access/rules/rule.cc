@@ -32,8 +32,8 @@ std::string line_with(const Permission& rule, std::string_view who) {
 }  // namespace
 
 std::string line_of(const Rule& rule) {
-  constexpr std::array<std::string_view, 6> kWho{" user ",     " client ",       " role ",
-                                                 " anonymous", " authenticated", " everyone"};
+  constexpr std::array<std::string_view, 7> kWho{
+      " user ", " client ", " role ", " anonymous", " authenticated", " everyone", " tenant "};
   return line_with(rule, std::string(kWho.at(static_cast<std::size_t>(rule.who))) + rule.name);
 }
 

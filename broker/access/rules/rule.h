@@ -13,10 +13,19 @@
 namespace godwit::access {
 
 struct Rule : Permission {
-  enum class Who : std::uint8_t { kUser, kClient, kRole, kAnonymous, kAuthenticated, kEveryone };
+  enum class Who : std::uint8_t {
+    kUser,
+    kClient,
+    kRole,
+    kAnonymous,
+    kAuthenticated,
+    kEveryone,
+    kTenant
+  };
+  static constexpr std::string_view kAnyTenant = "*";
 
   Who who = Who::kEveryone;
-  std::string name;       // This is the user name, client id or role.
+  std::string name;       // This is the user name, client id, role or tenant.
   std::string rank = {};  // Of the rules that apply, the one with the lowest rank decides.
 };
 

@@ -1,5 +1,6 @@
 #include "broker/access/rules/rule_parser.h"
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <utility>
@@ -76,6 +77,12 @@ std::optional<std::string> parse_verdict(Words& words, Rule& rule) {
          (is_other_comment ? " (a comment begins with #)" : "");
 }
 
+using NamedWho = std::pair<std::string_view, Rule::Who>;
+constexpr NamedWho kNamedWho[] = {{"user", Rule::Who::kUser},
+                                  {"client", Rule::Who::kClient},
+                                  {"role", Rule::Who::kRole},
+                                  {"tenant", Rule::Who::kTenant}};
+
 std::optional<std::string> parse_who(Words& words, Rule& rule) {
   const std::string written = words.next().value_or("");
   const std::string word = in_lower_case(written);
@@ -85,16 +92,20 @@ std::optional<std::string> parse_who(Words& words, Rule& rule) {
     rule.who = Rule::Who::kAuthenticated;
   } else if (word == "everyone") {
     rule.who = Rule::Who::kEveryone;
-  } else if (word == "user" || word == "client" || word == "role") {
-    rule.who = word == "user"   ? Rule::Who::kUser
-               : word == "role" ? Rule::Who::kRole
-                                : Rule::Who::kClient;
+  } else if (const auto* named = std::ranges::find(kNamedWho, word, &NamedWho::first);
+             named != std::end(kNamedWho)) {
+    rule.who = named->second;
     rule.name = words.next().value_or("");
     if (rule.name.empty()) {
       return in_quotes(word) + " needs a name behind it (with spaces: in double quotes)";
     }
+    if (rule.who == Rule::Who::kTenant && rule.name != Rule::kAnyTenant &&
+        rule.name.find_first_of("*/+#") != std::string::npos) {
+      return "expected the whole name of a tenant, or * for all, not " + in_quotes(rule.name);
+    }
   } else {
-    return "expected user NAME, client ID, role NAME, anonymous, authenticated or everyone, not " +
+    return "expected user NAME, client ID, role NAME, tenant NAME, anonymous, authenticated or "
+           "everyone, not " +
            in_quotes(written);
   }
   return std::nullopt;
@@ -127,7 +138,8 @@ std::optional<std::string> parse_topics(Words& words, Rule& rule) {
   }
   rule.pattern = std::move(*pattern);
   // In other rules such a level is literal text, as the files of earlier versions expect.
-  if (rule.who == Rule::Who::kRole && has_stray_placeholder(rule.pattern)) {
+  if ((rule.who == Rule::Who::kRole || rule.who == Rule::Who::kTenant) &&
+      has_stray_placeholder(rule.pattern)) {
     return in_quotes(*text) + ": %{NAME} stands for a whole level";
   }
   // If this `#` were read as a comment, the rule would deny less than its writer meant.

@@ -57,6 +57,8 @@ void RuleSet::change(const SharedRule& rule, bool adds) {
   }
   if (rule->who == Rule::Who::kRole) {
     role_rules_ = adds ? role_rules_ + 1 : role_rules_ - 1;
+  } else if (rule->who == Rule::Who::kTenant) {
+    tenant_rules_ = adds ? tenant_rules_ + 1 : tenant_rules_ - 1;
   }
   levels_max_ = std::max(levels_max_, rule->pattern.size());
 }

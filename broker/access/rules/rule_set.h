@@ -29,6 +29,7 @@ class RuleSet {
 
   [[nodiscard]] bool allows_all() const { return !has_file_ && stored_.empty(); }
   [[nodiscard]] bool uses_grants() const { return role_rules_ > 0 || !by_attribute_.empty(); }
+  [[nodiscard]] bool names_tenants() const { return tenant_rules_ > 0; }
   [[nodiscard]] std::map<std::string, std::string> attributes() const;
   // No pattern is longer.
   [[nodiscard]] std::size_t levels_max() const { return levels_max_; }
@@ -60,6 +61,7 @@ class RuleSet {
   RuleTree denied_filters_;
   SharedMap<SharedMap<SharedRule>> by_attribute_;  // The inner key is the rank.
   std::size_t role_rules_ = 0;
+  std::size_t tenant_rules_ = 0;
   std::size_t levels_max_ = 0;
 };
 

@@ -48,6 +48,8 @@ void RuleTree::change(const SharedRule& rule, bool adds, Edition edition) {
       return one.apply(clients_, rule->name, 0);
     case Rule::Who::kRole:
       return one.apply(roles_, rule->name, 0);
+    case Rule::Who::kTenant:
+      return one.apply(tenants_, rule->name, 0);
     case Rule::Who::kAnonymous:
       return one.apply(anonymous_, 0);
     case Rule::Who::kAuthenticated:

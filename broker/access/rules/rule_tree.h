@@ -39,10 +39,13 @@ class RuleTree {
     }
     if (!clients_.empty()) {
       const std::string_view seen = subject.client_id_in(has_allows_);
-      if (in(clients_.find(subject.client_id)) ||
-          (seen != subject.client_id && in(clients_.find(seen)))) {
+      const std::string_view own = subject.client().id;
+      if (in(clients_.find(own)) || (seen != own && in(clients_.find(seen)))) {
         return true;
       }
+    }
+    if (!tenants_.empty() && any_of_tenant(subject.client().tenant, in)) [[unlikely]] {
+      return true;
     }
     if (who.grant.empty()) {
       return false;
@@ -67,6 +70,11 @@ class RuleTree {
   struct Change;
 
   void change(const SharedRule& rule, bool adds, Edition edition);
+
+  template <class In>
+  [[gnu::noinline]] bool any_of_tenant(std::string_view tenant, const In& in) const {
+    return !tenant.empty() && (in(tenants_.find(tenant)) || in(tenants_.find(Rule::kAnyTenant)));
+  }
 
   template <class Test>
   static bool any_in(const Branch* branch, const mqtt::TopicLevels& levels, const Test& test) {
@@ -98,6 +106,7 @@ class RuleTree {
   SharedMap<Branch> users_;
   SharedMap<Branch> clients_;
   SharedMap<Branch> roles_;
+  SharedMap<Branch> tenants_;
 };
 
 }  // namespace godwit::access

@@ -72,7 +72,8 @@ std::string Agent::answer(std::string_view question) {
                OfShard<SessionsQuestion>, OfShard<SubscribersQuestion>, OfShard<GroupsQuestion>,
                OfShard<WaitingQuestion>, OfShard<QueuesQuestion>, OfShard<UserQuestion>,
                OfShard<PrefixQuestion>, OfShard<TableQuestion>, OfShard<BlockersQuestion>,
-               OfShard<DelayedQuestion>, OfShard<DueQuestion>, ExcludeQuestion>(
+               OfShard<DelayedQuestion>, OfShard<DueQuestion>, ExcludeQuestion, UsesQuestion,
+               TenantsQuestion, OfShard<RemainsQuestion>>(
           parse_as<Envelope>(question).value_or(Envelope()));
   return text_of(json_of(body ? Envelope{.body = *std::move(body)}
                               : Envelope{std::string(body.error().kind.name), body.error().detail,
@@ -82,6 +83,7 @@ std::string Agent::answer(std::string_view question) {
 void Agent::look() {
   traces_.look();
   status_.look();
+  tenants_.look();
 }
 
 void Agent::stop() {

@@ -13,23 +13,17 @@
 #include "broker/admin/agent/node_status.h"
 #include "broker/admin/agent/questions/connector_questions.h"
 #include "broker/admin/agent/shard_answers.h"
+#include "broker/admin/agent/tenant_exchange.h"
 #include "broker/admin/agent/trace_logs.h"
 #include "broker/admin/agent/visits.h"
 #include "broker/admin/workers.h"
 
 namespace godwit::admin {
 
-// A question and its answer each travel in one of these, with `body` as JSON.
-struct Envelope {
-  std::string name;     // This names the type of a question, or the kind of a problem.
-  std::string body;     // The answer to a question that has failed has its detail here.
-  unsigned status = 0;  // It is not 0 if the question has failed.
-};
-GODWIT_FIELDS(Envelope, name, body, status);
-
 class Agent {
  public:
-  explicit Agent(Host& host) : host_(host), visits_(host), traces_(host), status_(host) {}
+  explicit Agent(Host& host)
+      : host_(host), visits_(host), traces_(host), status_(host), tenants_(host) {}
 
   // The owner calls this before any question comes.
   using Continuation = std::function<ContinueReply(const ContinueQuestion&)>;
@@ -75,6 +69,12 @@ class Agent {
   [[nodiscard]] Outcome<ListenersQuestion::Reply> reply_to(const ListenersQuestion& question);
   [[nodiscard]] Outcome<ReloadFacts> reply_to(const ReloadQuestion& question);
   [[nodiscard]] Outcome<LogLevelsReply> reply_to(const LogLevelsQuestion& question);
+  [[nodiscard]] Outcome<UsesReply> reply_to(const UsesQuestion& question) {
+    return tenants_.answer(question);
+  }
+  [[nodiscard]] Outcome<TenantsQuestion::Reply> reply_to(const TenantsQuestion& question) {
+    return tenants_.answer(question);
+  }
   [[nodiscard]] Outcome<LostShards> reply_to(const ExcludeQuestion& question) {
     return visits_.exclude(question.shards);
   }
@@ -92,6 +92,7 @@ class Agent {
   Visits visits_;
   TraceLogs traces_;
   NodeStatus status_;
+  TenantExchange tenants_;
   std::mutex letters_mutex_;
   std::mutex trial_mutex_;  // A trial may take long, so trials get only one of the threads.
   Workers workers_{"admin-agent"};

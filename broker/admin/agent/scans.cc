@@ -110,8 +110,17 @@ Outcome<std::optional<Position>> run_scan(Host& host, Visits& visits, Scan& scan
   return at.part < end ? std::optional(at) : std::nullopt;
 }
 
+namespace {
+
+bool is_of_tenant(const session::SessionView& view, std::string_view tenant) {
+  return tenant.empty() || mqtt::tenant_of(view.client_id()) == tenant;
+}
+
+}  // namespace
+
 bool is_selected(const session::SessionView& view, const Selection& selection) {
   return view.client_id().find(selection.search) != std::string_view::npos &&
+         is_of_tenant(view, selection.tenant) &&
          (selection.user.empty() || view.user() == selection.user) &&
          (selection.host.empty() || session::host_in(view.address()) == selection.host);
 }
@@ -130,6 +139,9 @@ Outcome<std::vector<BacklogFacts>> largest_backlogs(Host& host, Visits& visits, 
   scan.sieve = {
       .queued_min = 1, .or_unsent = question.of_connected, .is_connected = question.of_connected};
   const auto scanned = run_scan(host, visits, scan, [&](const session::SessionView& view) {
+    if (!is_of_tenant(view, question.tenant)) {
+      return 0;
+    }
     const session::QueueFacts queue = view.queue();
     all.push_back({std::string(view.client_id()), view.is_connected(), queue.messages, queue.bytes,
                    view.unsent_bytes(), queue.dropped});

@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "broker/admin/agent/questions/remains.h"
 #include "broker/shard/maintenance/directory.h"
 
 namespace godwit::admin {
@@ -47,32 +48,6 @@ Mark mark_of(shard::Sessions& sessions, const shard::DurableSession& session,
     }
   }
   return mark;
-}
-
-void add_remains(const ReplicaView& replica, std::uint32_t from, std::uint32_t end,
-                 const std::string& user, UserRemains& remains) {
-  shard::Shard& shard = *replica.shard;
-  shard::Directory directory(shard, replica.now);
-  remains.spares_connectors = true;
-  for (std::uint32_t slot = from; slot < end; ++slot) {
-    const session::SessionView* view = directory.at(slot);
-    const shard::DurableSession* its = view != nullptr && view->user() == user
-                                           ? shard.sessions().find(TenantId(), view->client_id())
-                                           : nullptr;
-    if (its != nullptr && !its->is_connector() && its->row.by_certificate != true &&
-        its->row.login.grant.empty()) {
-      ++remains.left;
-      if (!its->connected() && remains.absent.size() < UserRemains::kAbsentMax) {
-        remains.absent.push_back({its->number.value(), its->row.epoch.value()});
-      }
-    }
-  }
-  if (end < directory.slot_count()) {
-    return;
-  }
-  shard.wills().for_each_unpublished([&](auto /*number*/, const records::DueWillRow& will) {
-    remains.left += will.user_name == user && will.grant.empty() && will.due <= replica.now ? 1 : 0;
-  });
 }
 
 std::string shown_filter(std::string_view filter) {
@@ -285,7 +260,9 @@ Outcome<std::vector<GroupFacts>> ShardAnswers::to(const GroupsQuestion& question
     const auto all = subscriptions_of(view);
     for (const session::SubscriptionFacts& one : all) {
       if (!mqtt::TopicFilter::from_checked(one.filter).is_shared() ||
-          one.filter <= question.after) {
+          one.filter <= question.after ||
+          (!question.tenant.empty() &&
+           !one.filter.starts_with(mqtt::shares_of_tenant(question.tenant)))) {
         continue;
       }
       GroupFacts& group = groups[one.filter];
@@ -350,7 +327,13 @@ Outcome<Reply> ShardAnswers::sweep(const Step& step) {
 
 Outcome<UserRemains> ShardAnswers::to(const UserQuestion& question) {
   return sweep<UserRemains>([&](const ReplicaView& view, auto from, auto end, auto& remains) {
-    add_remains(view, from, end, question.user, remains);
+    add_remains(*view.shard, view.now, {from, end}, question.user, remains);
+  });
+}
+
+Outcome<TenantRemains> ShardAnswers::to(const RemainsQuestion& question) {
+  return sweep<TenantRemains>([&](const ReplicaView& view, auto from, auto end, auto& remains) {
+    add_remains(*view.shard, view.now, {from, end}, question, remains);
   });
 }
 

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "broker/admin/agent/questions/shard_questions.h"
+#include "broker/admin/agent/questions/tenant_questions.h"
 #include "broker/admin/agent/scans.h"
 
 namespace godwit::admin {
@@ -39,6 +40,7 @@ class ShardAnswers {
   [[nodiscard]] Outcome<std::vector<session::QueueFacts>> to(const WaitingQuestion& question);
   [[nodiscard]] Outcome<std::vector<BacklogFacts>> to(const QueuesQuestion& question);
   [[nodiscard]] Outcome<UserRemains> to(const UserQuestion& question);
+  [[nodiscard]] Outcome<TenantRemains> to(const RemainsQuestion& question);
   [[nodiscard]] Outcome<std::optional<std::string>> to(const PrefixQuestion& question);
   [[nodiscard]] Outcome<std::vector<ShardFacts>> to(const TableQuestion& question);
   [[nodiscard]] Outcome<Blockers> to(const BlockersQuestion& question);

@@ -72,10 +72,16 @@ std::string StoredAccess::name_in(std::string_view key) {
 
 PackedMap StoredAccess::*StoredAccess::map_of(std::string_view key) {
   const std::string_view kind = key.substr(0, key.find('/'));
-  if (kind == kBanRecord) {
-    return &StoredAccess::ban_records_;
+  for (const auto& [its, map] : {std::pair(kBanRecord, &StoredAccess::ban_records_),
+                                 {kRuleRecord, &StoredAccess::rule_records_},
+                                 {kTenantRecord, &StoredAccess::tenant_records_},
+                                 {kSuspensionRecord, &StoredAccess::suspension_records_},
+                                 {kFormerRecord, &StoredAccess::former_records_}}) {
+    if (kind == its) {
+      return map;
+    }
   }
-  return kind == kRuleRecord ? &StoredAccess::rule_records_ : &StoredAccess::other_records_;
+  return &StoredAccess::other_records_;
 }
 
 StoredAccess::Change StoredAccess::set(std::string_view key, std::string_view value, Instant now,
@@ -187,6 +193,44 @@ std::vector<connector::Record> StoredAccess::connectors() const {
     place->is_paused = true;
   }
   return records;
+}
+
+std::optional<tenancy::Tenant> StoredAccess::tenant(std::string_view name) const {
+  using enum tenancy::State;
+  const std::optional<Entry> entry = find(key_of(kTenantRecord, name));
+  if (!entry || !tenancy::is_tenant_name(name)) {
+    return std::nullopt;
+  }
+  const TenantRecord its = parse_as<TenantRecord>(entry->record.text).value_or(TenantRecord());
+  tenancy::Tenant tenant{
+      {std::string(name), its.user, its.role, its.listener, its.mount, its.quotas},
+      kSuspended,
+      true};
+  if (tenancy::flaw_of(tenant.definition)) {
+    tenant.definition.mount.clear();
+    return tenant;
+  }
+  for (const tenancy::State state : {kActive, kRemoving, kRemoved}) {
+    tenant.state = its.state == name_of(state) ? state : tenant.state;
+  }
+  return tenant;
+}
+
+const tenancy::Definition* AccessState::file_tenant(std::string_view name) const {
+  const auto found = std::ranges::find(file_tenants, name, &tenancy::Definition::name);
+  return found == file_tenants.end() ? nullptr : &*found;
+}
+
+std::optional<tenancy::Tenant> AccessState::tenant_to_apply(std::string_view name) const {
+  std::optional<tenancy::Tenant> tenant = stored.tenant(name);
+  if (const tenancy::Definition* in_file = file_tenant(name);
+      in_file != nullptr && (!tenant || tenant->state == tenancy::State::kRemoved)) {
+    tenant = {*in_file};
+  }
+  if (tenant && tenant->state == tenancy::State::kActive && stored.is_suspended(name)) {
+    tenant->state = tenancy::State::kSuspended;
+  }
+  return tenant;
 }
 
 std::string AccessState::hash_of(std::string_view user) const {

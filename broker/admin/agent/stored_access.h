@@ -1,5 +1,5 @@
-// Users, rules, bans and connectors that an operator has set are records of the broker's own tenant
-// (kOwnTenant). StoredAccess is one node's copy of them.
+// Users, rules, bans, connectors and tenants that an operator has set are retained messages under
+// kOwnTenant, which no client has. StoredAccess is one node's copy of these records.
 //
 // A record's key is its kind and its name in hexadecimal digits, which is a valid topic and sorts
 // as the name does. Its value is an AccessRecord as JSON. The class is a pure value that is copied
@@ -19,7 +19,9 @@
 #include "broker/access/passwords/password_file.h"
 #include "broker/access/passwords/stored_users.h"
 #include "broker/access/rules/policy.h"
+#include "broker/admin/json.h"
 #include "broker/connector/control.h"
+#include "broker/tenancy/tenants.h"
 
 namespace godwit::admin {
 
@@ -31,6 +33,11 @@ inline constexpr std::string_view kConnectorRecord = "connector";
 inline constexpr std::string_view kPauseRecord = "pause";
 // The name of this record is a prefix of topics that a feature has taken for good.
 inline constexpr std::string_view kPrefixRecord = "prefix";
+inline constexpr std::string_view kTenantRecord = "tenant";
+// A suspension is a record of its own, so that it also holds for the tenant of a file.
+inline constexpr std::string_view kSuspensionRecord = "suspension";
+// The name is the root of a removed tenant, and the text the time of the removal in milliseconds.
+inline constexpr std::string_view kFormerRecord = "former";
 
 struct AccessRecord {
   std::string name;  // The name of a ban is its kind, a colon, and who is banned.
@@ -40,6 +47,20 @@ struct AccessRecord {
   // A ban ends at this time in milliseconds since 1970, however late a node learns of it.
   std::optional<std::uint64_t> ends = {};
 };
+
+GODWIT_FIELDS(tenancy::Quotas, connections_max, sessions_max, retained_bytes_max,
+              messages_per_second, bytes_per_second);
+
+// This is the text of a record of the kind kTenantRecord. It is part of the store's format.
+struct TenantRecord {
+  std::string user;
+  std::string role;
+  std::string listener;
+  std::string mount;
+  tenancy::Quotas quotas;
+  std::string state;  // It is "active", "removing" or "removed".
+};
+GODWIT_FIELDS(TenantRecord, user, role, listener, mount, quotas, state);
 
 class StoredAccess {
  public:
@@ -64,7 +85,8 @@ class StoredAccess {
                                        std::size_t count_max = SIZE_MAX) const;
   [[nodiscard]] std::size_t count(std::string_view kind) const;
   [[nodiscard]] std::size_t size() const {
-    return users_.size() + ban_records_.size() + rule_records_.size() + other_records_.size();
+    return users_.size() + ban_records_.size() + rule_records_.size() + tenant_records_.size() +
+           former_records_.size() + suspension_records_.size() + other_records_.size();
   }
   [[nodiscard]] bool reserves(std::string_view prefix) const {
     return find(key_of(kPrefixRecord, prefix)).has_value();
@@ -78,6 +100,11 @@ class StoredAccess {
   [[nodiscard]] std::shared_ptr<const access::Bans> bans() const;
   // Returns the connectors that are defined or paused by a record, by name.
   [[nodiscard]] std::vector<connector::Record> connectors() const;
+  // A record that cannot be read gives a suspended tenant.
+  [[nodiscard]] std::optional<tenancy::Tenant> tenant(std::string_view name) const;
+  [[nodiscard]] bool is_suspended(std::string_view tenant) const {
+    return find(key_of(kSuspensionRecord, tenant)).has_value();
+  }
 
  private:
   // The argument is a kind or a key.
@@ -89,11 +116,14 @@ class StoredAccess {
   // These have the deadline and the value of each key.
   PackedMap ban_records_;
   PackedMap rule_records_;
+  PackedMap tenant_records_;
+  PackedMap suspension_records_;
+  PackedMap former_records_;
   PackedMap other_records_;
   PackedMap deadlines_;  // Each key is a deadline and the key of its record.
 };
 
-// The users, rules and bans that are in force on a node.
+// The users, rules, bans and tenants that are in force on a node.
 struct AccessState {
   StoredAccess stored;
   std::shared_ptr<const access::PasswordFile> file_users;
@@ -101,7 +131,14 @@ struct AccessState {
   std::shared_ptr<const access::Policy> policy;
   std::shared_ptr<const access::Bans> bans;  // It may be null.
   bool ignores_user_names = false;           // Only a certificate makes a client a user.
+  std::vector<tenancy::Definition> file_tenants = {};
+  std::shared_ptr<const tenancy::Tenants> tenants = std::make_shared<const tenancy::Tenants>();
 
+  // Returns null if the file has no such tenant.
+  [[nodiscard]] const tenancy::Definition* file_tenant(std::string_view name) const;
+  // Returns what the file and the records say together. A record wins, unless its tenant is
+  // removed.
+  [[nodiscard]] std::optional<tenancy::Tenant> tenant_to_apply(std::string_view name) const;
   // Returns an empty text for a user who is unknown or removed.
   [[nodiscard]] std::string hash_of(std::string_view user) const;
   [[nodiscard]] bool has_user(std::string_view name) const { return !hash_of(name).empty(); }

@@ -111,6 +111,19 @@ Outcome<void> Call::catch_up(const Route& route) {
   return {};
 }
 
+Outcome<std::string> Call::filter_in_tenant() const {
+  if (text("tenant").empty()) {
+    return text("filter");
+  }
+  const std::shared_ptr<const tenancy::Tenants> tenants = host().access()->tenants;
+  const tenancy::Tenant* tenant = tenants->find(text("tenant"));
+  if (tenant == nullptr) {
+    return problem(kNotFound, "No tenant has this name.");
+  }
+  // A # right behind the root would also match the level above it.
+  return tenant->root + (text("filter").empty() || text("filter") == "#" ? "+/#" : text("filter"));
+}
+
 void Call::note_if_behind(std::vector<Missing>& missing) const {
   if (!(has_caught_up_.has_value() ? *has_caught_up_ : is_ready())) {
     missing.push_back(

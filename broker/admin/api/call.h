@@ -103,6 +103,8 @@ class Call {
 
   // Returns the argument `node`, if it is empty or names a member.
   [[nodiscard]] Outcome<std::string> chosen_node() const;
+  // Returns the argument `filter`, below the mount of the argument `tenant` if that is given.
+  [[nodiscard]] Outcome<std::string> filter_in_tenant() const;
   // Adds a note if this node's replicas may be behind the cluster.
   void note_if_behind(std::vector<Missing>& missing) const;
   // Returns when no node can run the first release any more, which would not know the change.
@@ -186,6 +188,8 @@ inline constexpr Parameter kCursorParameter{.name = "cursor",
                                             .help = "The field `next` of the previous page"};
 inline constexpr Parameter kNodeParameter{.name = "node",
                                           .help = "Only the node with this address"};
+inline constexpr Parameter kTenantParameter{
+    .name = "tenant", .help = "Only those of this tenant", .max = tenancy::kNameBytesMax};
 inline constexpr Parameter kPayloadBytesParameter{.name = "payload_bytes",
                                                   .type = Parameter::Type::kNumber,
                                                   .help = "The most bytes to show of each payload",

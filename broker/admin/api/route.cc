@@ -38,10 +38,10 @@ std::span<const Route> routes() {
   static const std::vector<Route> kAll =
       joined({list_routes(), about_sessions(client_routes()), retained_routes(), message_routes(),
               about_processes(trace_routes()), access_routes(), about_processes(flapping_routes()),
-              about_sessions(connector_routes()), about_sessions(letter_routes()), past_routes(),
-              about_sessions(delayed_routes()), about_processes(listener_routes()),
-              about_processes(node_routes()), about_processes(history_routes()),
-              about_processes(outage_routes())});
+              about_sessions(tenant_routes()), about_sessions(connector_routes()),
+              about_sessions(letter_routes()), past_routes(), about_sessions(delayed_routes()),
+              about_processes(listener_routes()), about_processes(node_routes()),
+              about_processes(history_routes()), about_processes(outage_routes())});
   return kAll;
 }
 

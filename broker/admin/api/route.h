@@ -69,7 +69,7 @@ struct Route {
 
 [[nodiscard]] std::span<const Route> routes();
 
-// Each of these is in the file of its name in routes/, access/, cluster/, connectors/ or history/.
+// Each of these is in the file of its name, in one of the folders beside this header.
 [[nodiscard]] std::vector<Route> client_routes();
 [[nodiscard]] std::vector<Route> list_routes();
 [[nodiscard]] std::vector<Route> listener_routes();
@@ -87,6 +87,7 @@ struct Route {
 [[nodiscard]] std::vector<Route> past_routes();
 [[nodiscard]] std::vector<Route> delayed_routes();
 [[nodiscard]] std::vector<Route> flapping_routes();
+[[nodiscard]] std::vector<Route> tenant_routes();
 
 [[nodiscard]] std::vector<Route> joined(std::initializer_list<std::vector<Route>> lists);
 

@@ -231,7 +231,11 @@ Result<admin::Json, ApiFailure> send_until_done(const RunningNode& node, const a
 
 std::string answer_for_people(const admin::Route& route, admin::Json answer) {
   if (answer.contains("message")) {
-    return cell_of(answer, "message") + '\n';
+    std::string text = cell_of(answer, "message") + '\n';
+    for (const admin::Json& what : answer.value("remains", admin::Json::array())) {
+      text += "  Remaining: " + printable(what.get<std::string>()) + '\n';
+    }
+    return text;
   }
   if (answer.contains("toml")) {
     std::string text;

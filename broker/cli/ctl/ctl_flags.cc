@@ -5,6 +5,7 @@
 #include <deque>
 #include <utility>
 
+#include "base/check.h"
 #include "base/encoding/split.h"
 #include "broker/cli/common/flags.h"
 #include "broker/cli/ctl/cluster_change.h"
@@ -32,6 +33,7 @@ constexpr std::array kNouns{
     Noun{"users", "List or change users"},
     Noun{"rules", "List or change access rules"},
     Noun{"bans", "Keep clients out, or let them in again"},
+    Noun{"tenants", "See what tenants use, or add, suspend or remove one"},
     Noun{"flapping", "See who is banned for connecting too often, or lift such a ban"},
     Noun{"connectors", "Look at connectors, or define, pause, test, unblock or remove one"},
     Noun{"dead", "List dead letters, give them back to their sessions, or discard them"},
@@ -112,8 +114,9 @@ class CtlSubcommand final : public Subcommand {
   CLI::App& noun(std::string_view name) {
     CLI::App*& known = nouns_[name];
     if (known == nullptr) {
-      known = app_.add_subcommand(std::string(name),
-                                  std::ranges::find(kNouns, name, &Noun::first)->second);
+      const Noun* noun = std::ranges::find(kNouns, name, &Noun::first);
+      CHECK(noun != kNouns.end());
+      known = app_.add_subcommand(std::string(name), noun->second);
       known->require_subcommand(1)->footer(kCtlExitCodes);
     }
     return *known;

@@ -8,6 +8,7 @@
 #include "broker/config/address.h"
 #include "broker/config/checks/check_cluster.h"
 #include "broker/config/checks/check_rates.h"
+#include "broker/config/checks/check_tenants.h"
 #include "broker/config/listener_kind.h"
 #include "broker/connector/checks.h"
 #include "broker/connector/selection/selection.h"
@@ -63,6 +64,7 @@ class ConfigChecker {
     check_binds();
     check_tracing();
     check_rates_and_queues(config_, origins_, problems_);
+    check_tenants(config_, origins_, problems_);
     check_connectors();
     if (config_.profile == Profile::kDevelopment) {
       check_development();

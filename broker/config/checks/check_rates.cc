@@ -29,7 +29,7 @@ struct LimitTableChecker {
   void check(const front::QueueRule& rule) const {
     constexpr std::size_t kBytesMin = 1'024;
     if (!rule.selector.needs_login() && rule.selector.listener.empty()) {
-      report("queue.user", "is missing; name a user, a client_id, a role or a listener");
+      report("queue.user", "is missing; name a user, a client_id, a role, a tenant or a listener");
     }
     check_listener("queue.listener", rule.selector.listener);
     if (rule.limits.bytes_max != 0 && rule.limits.bytes_max < kBytesMin) {

@@ -45,7 +45,7 @@ template <>
 inline constexpr std::string_view kChoices<Durability>[] = {"quorum-fsync", "memory"};
 template <>
 inline constexpr std::string_view kChoices<front::RateScope>[] = {"client", "user", "address",
-                                                                  "all"};
+                                                                  "all", "tenant"};
 template <>
 inline constexpr std::string_view kChoices<NodeRole>[] = {"storage", "edge"};
 template <>

@@ -37,6 +37,8 @@ consteval std::array<Option, Count> all_reloadable(std::array<Option, Count> row
 [[nodiscard]] std::span<const Option> group_option_rows();
 // Returns the rows of the sections `rate` and `flapping`.
 [[nodiscard]] std::span<const Option> rate_option_rows();
+// Returns the rows of the sections `tenants` and `tenant`.
+[[nodiscard]] std::span<const Option> tenant_option_rows();
 // Returns the rows of the sections `connector` and `connectors`.
 [[nodiscard]] std::span<const Option> connector_option_rows();
 

@@ -296,6 +296,12 @@ constexpr std::array kLimitRows = {
         .field = OPTION_FIELD(config.queues.at(instance).selector.listener),
     },
     Option{
+        .name = "queue.tenant",
+        .type = OptionType::kText,
+        .help = "The name of a tenant, or a prefix if it ends in `*`.",
+        .field = OPTION_FIELD(config.queues.at(instance).selector.tenant),
+    },
+    Option{
         .name = "queue.messages_max",
         .type = OptionType::kInteger,
         .min = 0,
@@ -369,6 +375,12 @@ constexpr std::array kRateRows = all_reloadable(std::array{
         .field = OPTION_FIELD(config.rates.at(instance).selector.listener),
     },
     Option{
+        .name = "rate.tenant",
+        .type = OptionType::kText,
+        .help = "The name of a tenant, or a prefix if it ends in `*`.",
+        .field = OPTION_FIELD(config.rates.at(instance).selector.tenant),
+    },
+    Option{
         .name = "rate.address",
         .type = OptionType::kText,
         .help = "An IP address, or a range such as `10.0.0.0/8`.",
@@ -377,7 +389,7 @@ constexpr std::array kRateRows = all_reloadable(std::array{
     Option{
         .name = "rate.per",
         .type = OptionType::kChoice,
-        .choices = "client user address all",
+        .choices = "client user address all tenant",
         .help = "Which clients of this table share messages, bytes and connections at a node.",
         .field = OPTION_FIELD(config.rates.at(instance).per),
     },

@@ -96,6 +96,14 @@ constexpr std::array kSections = {
                      std::size_t count) { config.access.authenticators.resize(count); },
         .size = [](const Config& config) { return config.access.authenticators.size(); },
         .reloadable = true},
+    Section{.name = "tenants", .help = "Several customers on one cluster: see `docs/tenants.md`."},
+    Section{.name = "tenant",
+            .help =
+                "A topic prefix with quotas, `[[tenant]]` for each. A reload may add and remove "
+                "tables.",
+            .resize = [](Config& config, std::size_t count) { config.tenants.resize(count); },
+            .size = [](const Config& config) { return config.tenants.size(); },
+            .reloadable = true},
     Section{.name = "log", .help = "Lines in logfmt on standard error, times in UTC."},
     Section{.name = "tracing", .help = "Spans for OpenTelemetry: see `tracing.md`."},
     Section{.name = "storage",
@@ -157,7 +165,7 @@ const std::vector<Option>& all_options() {
          {general_option_rows(), listener_option_rows(), gateway_option_rows(),
           storage_option_rows(), cluster_option_rows(), limit_option_rows(), group_option_rows(),
           rate_option_rows(), connector_option_rows(), listener_name_rows(),
-          authenticator_option_rows()}) {
+          authenticator_option_rows(), tenant_option_rows()}) {
       all.insert(all.end(), rows.begin(), rows.end());
     }
     std::ranges::stable_sort(

@@ -8,10 +8,10 @@ namespace {
 constexpr auto kCounter = MetricKind::kCounter;
 constexpr auto kGauge = MetricKind::kGauge;
 constexpr std::array<std::string_view, 3> kQosValues{"0", "1", "2"};
-constexpr std::array<std::string_view, 13> kDropValues{
-    "queue_full",    "write_buffer_full", "too_large",      "expired",       "not_authorized",
-    "memory_budget", "refused_by_share",  "cleared",        "session_ended", "overtaken",
-    "not_stored",    "shard_excluded",    "qos0_not_queued"};
+constexpr std::array<std::string_view, 14> kDropValues{
+    "queue_full",    "write_buffer_full", "too_large",       "expired",       "not_authorized",
+    "memory_budget", "refused_by_share",  "cleared",         "session_ended", "overtaken",
+    "not_stored",    "shard_excluded",    "qos0_not_queued", "outside_tenant"};
 static_assert(kDropValues.size() == static_cast<std::size_t>(DropReason::kCount));
 
 // Adds a row for each named reason code that can end a connection. Other codes share one row.

@@ -34,6 +34,7 @@ enum class DropReason : std::uint8_t {
   kNotStored,        // Acknowledged early, and its shard has lost data or cannot take it.
   kShardExcluded,    // An operator has chosen to go on without a lost shard.
   kQos0NotQueued,    // QoS 0 for a queue that takes it, whose shard cannot store it now.
+  kOutsideTenant,    // The subscriber's tenant has no name for the topic.
   kCount,
 };
 

@@ -18,8 +18,9 @@ QueueLimits queue_limits_of(const Candidate& who, std::span<const QueueRule> rul
 
 const GroupRule& group_rule_of(std::string_view filter, std::span<const GroupRule> rules) {
   static const GroupRule kNone;
-  const auto first = std::ranges::find_if(
-      rules, [&](const GroupRule& rule) { return Selector::fits(filter, rule.subscription); });
+  const auto first = std::ranges::find_if(rules, [&](const GroupRule& rule) {
+    return access::fits_pattern(filter, rule.subscription);
+  });
   return first == rules.end() ? kNone : *first;
 }
 

@@ -27,6 +27,10 @@
 #include "broker/session/limits.h"
 #include "broker/session/tracing/spans.h"
 
+namespace godwit::tenancy {
+class Tenants;
+}
+
 namespace godwit::front {
 
 class RateLedger;
@@ -159,7 +163,7 @@ struct FrontSettings {
   // All fronts of a node have the same object. Without it, a front is held to its share.
   std::shared_ptr<MemoryUse> memory_use = nullptr;
   std::shared_ptr<const RatePlan> rates = nullptr;  // It is null if nothing is limited.
-  // All fronts of a node have the same object. `rates` needs it.
+  // All fronts of a node have the same object. `rates` and `tenants` need it.
   std::shared_ptr<RateLedger> rate_ledger = nullptr;
   std::vector<std::string> listener_names = {};
   // This port says whether some leader may tell a connector from a client only by the user.
@@ -170,7 +174,8 @@ struct FrontSettings {
   std::vector<StampRule> stamps = {};
   std::vector<GroupRule> group_rules = {};
   DelayedLimits delayed = {};
-  std::uint32_t history_readers_max = 256;  // This limit is for each front.
+  std::uint32_t history_readers_max = 256;                    // This limit is for each front.
+  std::shared_ptr<const tenancy::Tenants> tenants = nullptr;  // It is null if none are in use.
 
   [[nodiscard]] std::string_view listener_name(std::uint16_t number) const {
     return number < listener_names.size() ? listener_names[number] : std::string_view();

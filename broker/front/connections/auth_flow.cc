@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "broker/front/connections/admission/tenant_gate.h"
 #include "broker/front/connections/ownership/proven_names.h"
 #include "broker/front/state/connect_packet.h"
 
@@ -135,6 +136,11 @@ void AuthFlow::authenticated_again(Connection& connection, access::Authenticatio
                              {"client", slot.session.key.client_id},
                              {"detail", result.cause}});
     needs_.lifecycle.disconnect(connection, reason_of_failure(result.verdict));
+    return;
+  }
+  if (const auto left =
+          same ? review_tenant(connection, result.principal, needs_.settings) : std::nullopt) {
+    needs_.lifecycle.disconnect(connection, ReasonCode::kNotAuthorized, left->explanation);
     return;
   }
   again.exchange = std::move(result.exchange);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "broker/front/connections/admission/tenant_gate.h"
 #include "broker/front/connections/ownership/proven_names.h"
 #include "broker/front/fanout/sender_stamp.h"
 #include "broker/front/state/connect_packet.h"
@@ -120,7 +121,9 @@ ReasonCode ConnectFlow::check(const Connection& connection, const mqtt::Connect&
   if (packet.client_id.size() > needs_.settings.limits.client_id_bytes_max) {
     return ReasonCode::kClientIdentifierNotValid;  // MQTT-3.1.3-8
   }
-  const auto begins_id = [&](std::string_view text) { return packet.client_id.starts_with(text); };
+  const auto begins_id = [&](std::string_view text) {
+    return mqtt::own_client_id(packet.client_id).starts_with(text);
+  };
   if (!connection.is_local && std::ranges::any_of(needs_.settings.gateway_prefixes, begins_id)) {
     return ReasonCode::kClientIdentifierNotValid;
   }
@@ -149,8 +152,10 @@ bool ConnectFlow::is_banned(Connection& connection, std::string_view client_id,
     return true;
   }
   const access::Bans* bans = needs_.settings.bans.get();
+  // Before the login it is unknown whose client id this is.
+  const bool knows_id = needs_.settings.tenants == nullptr || !connection.is<AwaitConnect>();
   if (bans == nullptr || connection.is_connector ||
-      !bans->find({client_id, user_name, session::host_in(connection.address),
+      !bans->find({knows_id ? client_id : "", user_name, session::host_in(connection.address),
                    connection.certificate_chain()},
                   now)) {
     return false;
@@ -180,8 +185,6 @@ void ConnectFlow::authenticated(Connection& connection, access::AuthenticationRe
     return;
   }
   std::unique_ptr<PendingConnect> pending = std::move(waiting->connect);
-  pending->key = session::make_key(needs_.settings.hash_key, result.principal.tenant,
-                                   std::move(pending->key.client_id));
   pending->principal = std::move(result.principal);
   pending->login_end = result.end;
   pending->authentication_data = std::move(result.data);
@@ -194,11 +197,18 @@ void ConnectFlow::authenticated(Connection& connection, access::AuthenticationRe
                              {"detail", "only the broker publishes below $SYS"}});
     pending->will.reset();
   }
+  assign_for_tenant(connection, *pending, now);
+  if (is_refused(connection, *pending, enter_tenant(connection, *pending, needs_.settings))) {
+    return;
+  }
+  pending->key = session::make_key(needs_.settings.hash_key, pending->principal.tenant,
+                                   std::move(pending->key.client_id));
   if (pending->will &&
-      !needs_.policy.authorize({pending->principal, pending->key.client_id},
-                               access::Request::to_publish(pending->will->message->qos(),
-                                                           pending->will->message->retain()),
-                               pending->will->message->topic())) {
+      !needs_.policy.authorize(
+          {pending->principal, pending->key.client_id, false, pending->mount.empty()},
+          access::Request::to_publish(pending->will->message->qos(),
+                                      pending->will->message->retain()),
+          pending->will->message->topic())) {
     needs_.probe.denied(DeniedAction::kWill);
     needs_.lifecycle.refuse(connection, pending->key.client_id.view(), ReasonCode::kNotAuthorized);
     return;
@@ -207,11 +217,34 @@ void ConnectFlow::authenticated(Connection& connection, access::AuthenticationRe
   ask_owner(connection, std::move(pending), now);
 }
 
+void ConnectFlow::assign_for_tenant(const Connection& connection, PendingConnect& connect,
+                                    Instant now) {
+  if (connect.client_id_assigned && !connection.is_local && needs_.settings.tenants != nullptr) {
+    // The shard of a tenant's client follows from the stored id.
+    if (const auto tenant = needs_.settings.tenants->choose(
+            connect.principal, needs_.settings.listener_name(connection.listener));
+        tenant && *tenant != nullptr) {
+      needs_.assigned_ids.assign(connect.key, now, (*tenant)->definition.name);
+    }
+  }
+}
+
 void ConnectFlow::adopted(Connection& connection, std::unique_ptr<PendingConnect> connect,
                           Instant now) {
   connection.version = connect->version;
-  // The owner may have changed during the handover, so the home is asked again.
-  ask_owner(connection, std::move(connect), now);
+  // The tenants and the owner may have changed during the handover, so both are asked again.
+  if (!is_refused(connection, *connect, enter_tenant(connection, *connect, needs_.settings))) {
+    ask_owner(connection, std::move(connect), now);
+  }
+}
+
+bool ConnectFlow::is_refused(Connection& connection, const PendingConnect& connect,
+                             const std::optional<tenancy::Refusal>& refusal) {
+  if (refusal) {
+    needs_.lifecycle.refuse(connection, connect.key.client_id.view(), refusal->reason,
+                            refusal->explanation, refusal->cause);
+  }
+  return refusal.has_value();
 }
 
 // --- the owner of the client id ------------------------------------------------------------------
@@ -234,6 +267,9 @@ void ConnectFlow::ask_owner(Connection& connection, std::unique_ptr<PendingConne
   if (const auto over = needs_.rate_gate.after_login(connection, *connect, now)) {
     needs_.lifecycle.refuse(connection, connect->key.client_id.view(), over->reason,
                             over->explanation);
+    return;
+  }
+  if (is_refused(connection, *connect, count_for_tenant(connection, *connect, needs_.settings))) {
     return;
   }
   const auto answer = needs_.client_ids.request(connect->key, connection.id);

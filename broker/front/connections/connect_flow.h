@@ -52,6 +52,10 @@ class ConnectFlow {
   [[nodiscard]] bool has_waiting() const { return !take_overs_.empty() && pause_ != Pause::kLasts; }
 
  private:
+  void assign_for_tenant(const Connection& connection, PendingConnect& connect, Instant now);
+  // Refuses the CONNECT if there is a refusal.
+  [[nodiscard]] bool is_refused(Connection& connection, const PendingConnect& connect,
+                                const std::optional<tenancy::Refusal>& refusal);
   // Refuses a banned client.
   [[nodiscard]] bool is_banned(Connection& connection, std::string_view client_id,
                                std::string_view user_name, Instant now);

@@ -223,6 +223,9 @@ void Lifecycle::finish(Connection& connection, ReasonCode reason) {
 }
 
 void Lifecycle::report_closed(const Connection& connection, ReasonCode reason) {
+  if (connection.is_mounted) {
+    connection.login->membership->uncount();  // The socket may linger.
+  }
   needs_.probe.connection_closed(reason);
   if (needs_.log.enabled(LogLevel::kDebug)) {
     needs_.log.client_event(

@@ -54,6 +54,10 @@ class SessionEnd {
 
   // Ends a connection in its shard that was opened for nobody, or too late.
   void undo_open(ShardId shard, const records::Owner& owner);
+  // Ends a session that was opened for a client who will be refused, and drops the will.
+  void end_unused(ShardId shard, const records::Owner& owner) {
+    close_behind_publishes(shard, records::Close{{owner.session, owner.epoch}, false, 0});
+  }
 
  private:
   void after_publishes(std::function<void()> next);

@@ -56,6 +56,14 @@ std::string_view ignored_options(const records::QueueChoices& asked,
              : "";
 }
 
+bool is_of_former_mount(const Connection& connection, const records::Opened& opened) {
+  return connection.is_mounted &&
+         !std::ranges::all_of(opened.subscriptions, [&](const records::Subscribe::One& one) {
+           return connection.membership().mount().contains(
+               mqtt::TopicFilter::from_checked(one.filter).pattern());
+         });
+}
+
 // Returns a text for the refusal if a shard would take this client for a connector.
 std::string_view why_taken_for_connector(const Connection& connection,
                                          const PendingConnect& connect,
@@ -159,6 +167,12 @@ void SessionOpens::opened(ShardId shard, const records::Opened& opened, Instant 
     opened_late(shard, opened, connection == nullptr ? nullptr : connection->slot());
     return;
   }
+  if (is_of_former_mount(*connection, opened)) {
+    needs_.session_end.end_unused(shard, opened.owner);
+    refused(opened.owner.connection, ReasonCode::kServerUnavailable,
+            "the mount of the tenant has changed, so the session has ended; connect again");
+    return;
+  }
   needs_.admission.opened(connection->id, now - connection->last_packet, is_in_shard, now);
   const std::unique_ptr<PendingConnect> connect = std::move(waiting->connect);
   if (SessionSlot* other = needs_.sessions.find(connect->key)) {
@@ -194,7 +208,8 @@ void SessionOpens::opened(ShardId shard, const records::Opened& opened, Instant 
       connect->stored_filters.push_back(one.filter);
     }
   } else if (connection->is_local && !opened.subscriptions.empty() &&
-             connect->key.client_id.view().starts_with(mqtt::kAmqpClientPrefix)) {
+             mqtt::own_client_id(connect->key.client_id.view())
+                 .starts_with(mqtt::kAmqpClientPrefix)) {
     connect->stored_filters.emplace_back();  // The gateway needs to know only that there are some.
   }
   const std::uint64_t epoch = needs_.client_ids.end_open(connect->key);
@@ -219,15 +234,20 @@ void SessionOpens::opened_late(ShardId shard, const records::Opened& opened, Ses
   }
 }
 
-void SessionOpens::refused(records::ConnectionNumber number, ReasonCode reason) {
+void SessionOpens::refused(records::ConnectionNumber number, ReasonCode reason,
+                           std::string_view explanation) {
   needs_.admission.answered(number);
   Connection* connection = needs_.connections.find(number);
   auto* waiting = connection == nullptr ? nullptr : std::get_if<AwaitShard>(&connection->state);
   if (waiting != nullptr) {
     needs_.client_ids.cancel_open(waiting->connect->key);
-    const bool is_taken = reason == ReasonCode::kClientIdentifierNotValid;
-    needs_.lifecycle.refuse(*connection, reason,
-                            is_taken ? kSessionOfAnotherUser : std::string_view());
+    if (reason == ReasonCode::kClientIdentifierNotValid) {
+      explanation = kSessionOfAnotherUser;
+    } else if (reason == ReasonCode::kQuotaExceeded) {
+      reason = code_of_limit(*connection, reason);
+      explanation = "the tenant has all sessions that its sessions_max allows";
+    }
+    needs_.lifecycle.refuse(*connection, reason, explanation);
   }
 }
 

@@ -45,7 +45,8 @@ class SessionOpens {
   void admit_waiting(Instant now);
   // These two functions handle the shard's reply: it has opened the session, or refused to.
   void opened(ShardId shard, const records::Opened& opened, Instant now);
-  void refused(records::ConnectionNumber connection, mqtt::ReasonCode reason);
+  void refused(records::ConnectionNumber connection, mqtt::ReasonCode reason,
+               std::string_view explanation = {});
 
  private:
   void ask_shard(Connection& connection);

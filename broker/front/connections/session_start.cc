@@ -14,19 +14,28 @@ using mqtt::PropertyId;
 
 namespace {
 
-std::unique_ptr<LoginState> login_state_of(const PendingConnect& connect) {
+void note_login(Connection& connection, const PendingConnect& connect) {
   const access::LoginEnd& end = connect.login_end;
   const bool has_method = !connect.authentication_method.empty();
   if (!has_method && end.disconnect_at == kNever && end.reuse_until == kNever &&
       end.milliseconds_since_1970 == 0) {
-    return nullptr;
+    return;
   }
-  auto login = std::make_unique<LoginState>(LoginState{end});
+  std::unique_ptr<LoginState>& login = connection.login;  // The client of a tenant has one already.
+  if (login == nullptr) {
+    login = std::make_unique<LoginState>();
+  }
+  login->end = end;
   if (has_method) {
     login->again = std::make_unique<Reauthentication>();
     login->again->method = connect.authentication_method;
   }
-  return login;
+}
+
+// Returns the id by which the client knows itself.
+std::string_view own_id_of(const PendingConnect& connect) {
+  const std::string_view id = connect.key.client_id.view();
+  return connect.mount.empty() ? id : mqtt::own_client_id(id);
 }
 
 }  // namespace
@@ -37,6 +46,7 @@ SessionSlot& SessionStart::make_session(const PendingConnect& connect, std::uint
   slot.in_shard = std::move(in_shard);
   slot.session.principal = connect.principal;
   slot.session.is_connector = connect.own_queue.has_value();
+  slot.session.has_no_tenant = connect.mount.empty();
   slot.session.epoch = epoch;
   if (slot.in_shard == nullptr || slot.is_registered()) {  // Otherwise the shard counts it.
     needs_.probe.session_created();
@@ -97,7 +107,7 @@ void SessionStart::begin(Connection& connection, const PendingConnect& connect, 
     connection.aliases =
         std::make_unique<TopicAliases>(alias_maximum, needs_.settings.limits.topic_alias_bytes_max);
   }
-  connection.login = login_state_of(connect);
+  note_login(connection, connect);
   connection.last_packet = now;
   connection.state = Open{&slot};
   needs_.timers.arm_login(connection, now, keep_alive_deadline(connection));
@@ -123,7 +133,7 @@ void SessionStart::begin(Connection& connection, const PendingConnect& connect, 
 
 std::string SessionStart::response_information(const PendingConnect& connect) const {
   const std::string& offered = needs_.settings.offers.response_information;
-  const std::string_view client_id = connect.key.client_id;
+  const std::string_view client_id = own_id_of(connect);
   // MQTT-3.1.2-28: Response Information is sent only if the client requests it.
   if (!connect.request_response_information || offered.empty()) {
     return {};
@@ -175,7 +185,7 @@ bool SessionStart::send_connack(Connection& connection, const PendingConnect& co
     writer.pair(kProvenUserProperty, connect.principal.user_name.view());
   }
   if (connect.client_id_assigned) {
-    writer.text(PropertyId::kAssignedClientIdentifier, connect.key.client_id);
+    writer.text(PropertyId::kAssignedClientIdentifier, own_id_of(connect));
   }
   if (connect.keep_alive_is_ours) {
     writer.number(PropertyId::kServerKeepAlive, connect.keep_alive_seconds);  // MQTT-3.1.2-21

@@ -9,6 +9,12 @@ using mqtt::Qos;
 
 std::int64_t as_delta(std::size_t bytes) { return static_cast<std::int64_t>(bytes); }
 
+DeliveryFlags flags_of(const Grant& grant) {
+  return {.qos = grant.qos,
+          .retain = grant.retain,
+          .tailoring = {.subscription_identifiers = grant.identifiers}};
+}
+
 session::OutgoingMessage outgoing(const Grant& grant, PublishLayouts& layouts) {
   session::OutgoingMessage copy{.message = layouts.message(),
                                 .qos = grant.qos,
@@ -37,12 +43,11 @@ Outcome Delivery::deliver(SessionSlot& slot, const Grant& grant, PublishLayouts&
   if (!now_possible) {
     return queue(slot, grant, layouts);
   }
-  DeliveryFlags flags{.qos = grant.qos,
-                      .retain = grant.retain,
-                      .tailoring = tailor(connection, layouts, grant.qos, grant.identifiers)};
-  if (!fits(connection, layouts, flags)) {
+  DeliveryFlags flags = flags_of(grant);
+  PublishLayouts* const shown = prepare(connection, layouts, flags);
+  if (shown == nullptr) {
     // MQTT-3.1.2-25: the message is discarded as if it had been delivered.
-    return cannot(connection, layouts.publish().topic, DropReason::kTooLarge, grant);
+    return cannot(connection, layouts.publish().topic, unfit_, grant);
   }
   // Only a shared group's message is worth copying for the window.
   flags.packet_id =
@@ -51,21 +56,18 @@ Outcome Delivery::deliver(SessionSlot& slot, const Grant& grant, PublishLayouts&
   if (grant.share != 0) {
     ShareLedger::took(slot, grant.share);
   }
-  send(connection, layouts, flags);
+  send(connection, *shown, flags, layouts);
   return Outcome::kHeld;
 }
 
 std::optional<Outcome> Delivery::objection(const SessionSlot& slot, const Grant& grant,
-                                           PublishLayouts& layouts) const {
+                                           PublishLayouts& layouts) {
   if (!grant.all_topics_allowed && !may_see(slot, layouts.publish().topic)) {
     return Outcome::kForbidden;
   }
-  const bool is_small_enough =
-      fits(*slot.connection, layouts,
-           {.qos = grant.qos,
-            .retain = grant.retain,
-            .tailoring = tailor(*slot.connection, layouts, grant.qos, grant.identifiers)});
-  return is_small_enough ? std::nullopt : std::optional(Outcome::kRefused);
+  DeliveryFlags flags = flags_of(grant);
+  return prepare(*slot.connection, layouts, flags) != nullptr ? std::nullopt
+                                                              : std::optional(Outcome::kRefused);
 }
 
 Outcome Delivery::deliver_from_shard(SessionSlot& slot, const mqtt::Publish& publish,
@@ -82,13 +84,12 @@ Outcome Delivery::deliver_from_shard(SessionSlot& slot, const mqtt::Publish& pub
   Connection& connection = *slot.connection;
   single_.begin(publish, 1, arrived);
   DeliveryFlags tailored = flags;
-  tailored.tailoring =
-      tailor(connection, single_, flags.qos, flags.tailoring.subscription_identifiers);
-  if (!fits(connection, single_, tailored)) {
-    drop(connection, publish.topic, DropReason::kTooLarge);
+  PublishLayouts* const shown = prepare(connection, single_, tailored);
+  if (shown == nullptr) {
+    drop(connection, publish.topic, unfit_);
     return Outcome::kRefused;
   }
-  send(connection, single_, tailored);
+  send(connection, *shown, tailored, single_);
   return Outcome::kHeld;
 }
 
@@ -110,28 +111,52 @@ Outcome Delivery::cannot(const Connection& connection, mqtt::TopicName topic, Dr
   return Outcome::kDone;
 }
 
-mqtt::PublishTailoring Delivery::tailor(const Connection& connection, PublishLayouts& layouts,
-                                        Qos qos, std::span<const std::uint32_t> identifiers) {
-  mqtt::PublishTailoring tailoring{.subscription_identifiers = identifiers};
-  if (connection.aliases == nullptr) {
-    return tailoring;
+inline PublishLayouts* Delivery::prepare(const Connection& connection, PublishLayouts& layouts,
+                                         DeliveryFlags& flags) {
+  PublishLayouts* shown = &layouts;
+  if (connection.is_mounted) [[unlikely]] {
+    const Unmounting::Shown own = unmounting_.show(connection, layouts, flags.qos);
+    if (own.layouts == nullptr) {
+      unfit_ = DropReason::kOutsideTenant;
+      return nullptr;
+    }
+    shown = own.layouts;
+    flags.tailoring.prefix_bytes = own.prefix_bytes;
   }
+  if (connection.aliases != nullptr) {
+    choose_alias(connection, *shown, flags);
+  }
+  // MQTT-3.1.2-24
+  if (shown->size(connection.version, flags.qos, flags.tailoring) >
+      connection.maximum_packet_size) {
+    unfit_ = DropReason::kTooLarge;
+    return nullptr;
+  }
+  return shown;
+}
+
+void Delivery::choose_alias(const Connection& connection, PublishLayouts& layouts,
+                            DeliveryFlags& flags) {
+  mqtt::PublishTailoring& tailoring = flags.tailoring;
   const auto use = connection.aliases->outbound.look_up(layouts.publish().topic);
   tailoring.topic_alias = use.alias;
   tailoring.omit_topic = use.known;
   const bool is_new = use.alias != 0 && !use.known;
-  if (is_new && layouts.size(connection.version, qos, tailoring) > connection.maximum_packet_size) {
+  if (is_new &&
+      layouts.size(connection.version, flags.qos, tailoring) > connection.maximum_packet_size) {
     tailoring.topic_alias = 0;
   }
-  return tailoring;
 }
 
 inline void Delivery::send(Connection& connection, PublishLayouts& layouts,
-                           const DeliveryFlags& flags) {
+                           const DeliveryFlags& flags, const PublishLayouts& whole) {
   layouts.send(*wire_, connection, flags);
   probe_->publish_sent(flags.qos);
   if (stages_->is_delivery_due()) [[unlikely]] {
-    observe(connection, layouts, flags);
+    observe(connection, whole, flags);
+  }
+  if (connection.is_mounted) [[unlikely]] {
+    connection.membership().account().sent.fetch_add(1, std::memory_order_relaxed);
   }
   const mqtt::PublishTailoring& tailoring = flags.tailoring;
   if (tailoring.topic_alias != 0 && !tailoring.omit_topic) {
@@ -176,14 +201,14 @@ Outcome Delivery::deliver_at_most_once(Connection& connection, const Grant& gran
   if (const auto why = lack_of_room(connection)) {
     return drop(connection, layouts.publish().topic, *why);
   }
-  const DeliveryFlags flags{
-      .qos = Qos::kAtMostOnce,
-      .retain = grant.retain,
-      .tailoring = tailor(connection, layouts, Qos::kAtMostOnce, grant.identifiers)};
-  if (!fits(connection, layouts, flags)) {
-    return cannot(connection, layouts.publish().topic, DropReason::kTooLarge, grant);
+  DeliveryFlags flags{.qos = Qos::kAtMostOnce,
+                      .retain = grant.retain,
+                      .tailoring = {.subscription_identifiers = grant.identifiers}};
+  PublishLayouts* const shown = prepare(connection, layouts, flags);
+  if (shown == nullptr) {
+    return cannot(connection, layouts.publish().topic, unfit_, grant);
   }
-  send(connection, layouts, flags);
+  send(connection, *shown, flags, layouts);
   return Outcome::kDone;
 }
 
@@ -253,16 +278,16 @@ void Delivery::queue_is_empty(SessionSlot& slot) {
   }
   const mqtt::Publish publish = mqtt::to_publish(*first.message, now);
   single_.begin(publish, 1, first.message->received());
-  DeliveryFlags flags{
-      .qos = first.qos,
-      .retain = first.retain,
-      .tailoring = tailor(connection, single_, first.qos, first.identifiers.view())};
-  if (!fits(connection, single_, flags)) {
-    let_go(slot, first, DropReason::kTooLarge);
+  DeliveryFlags flags{.qos = first.qos,
+                      .retain = first.retain,
+                      .tailoring = {.subscription_identifiers = first.identifiers.view()}};
+  PublishLayouts* const shown = prepare(connection, single_, flags);
+  if (shown == nullptr) {
+    let_go(slot, first, unfit_);
     return;
   }
   flags.packet_id = put_in_flight(session, first);
-  send(connection, single_, flags);
+  send(connection, *shown, flags, single_);
 }
 
 void Delivery::let_go(SessionSlot& slot, const session::OutgoingMessage& outgoing, DropReason why) {

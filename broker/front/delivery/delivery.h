@@ -12,6 +12,7 @@
 #include "broker/access/rules/policy.h"
 #include "broker/front/common/probe.h"
 #include "broker/front/common/settings.h"
+#include "broker/front/delivery/mounting.h"
 #include "broker/front/delivery/publish_layouts.h"
 #include "broker/front/delivery/share_ledger.h"
 #include "broker/front/delivery/stages.h"
@@ -84,7 +85,7 @@ class Delivery {
   // Returns why a connected member cannot have its group's message (kRefused or kForbidden), or
   // nothing if it can.
   [[nodiscard]] std::optional<Outcome> objection(const SessionSlot& slot, const Grant& grant,
-                                                 PublishLayouts& layouts) const;
+                                                 PublishLayouts& layouts);
 
   // Sends a message that the session's shard has put in flight, with the packet id, DUP and
   // identifiers of `flags`. Returns kHeld if it is sent. If the client cannot take it or may not
@@ -117,17 +118,17 @@ class Delivery {
   [[nodiscard]] bool window_has_room(const session::Session& session) const;
   [[nodiscard]] mqtt::PacketId put_in_flight(session::Session& session,
                                              const session::OutgoingMessage& outgoing);
-  // Returns the fields specific to this receiver. Adds a new topic alias only if the packet fits.
-  [[nodiscard]] static mqtt::PublishTailoring tailor(const Connection& connection,
-                                                     PublishLayouts& layouts, mqtt::Qos qos,
-                                                     std::span<const std::uint32_t> identifiers);
-  // MQTT-3.1.2-24: returns true if the packet is within the client's Maximum Packet Size.
-  [[nodiscard]] static bool fits(const Connection& connection, PublishLayouts& layouts,
-                                 const DeliveryFlags& flags) {
-    return layouts.size(connection.version, flags.qos, flags.tailoring) <=
-           connection.maximum_packet_size;
-  }
-  inline void send(Connection& connection, PublishLayouts& layouts, const DeliveryFlags& flags);
+  // Adds the fields that are specific to this receiver to `flags`, and returns the layouts from
+  // which to send. Returns null if the receiver cannot have the message, and `unfit_` then says
+  // why.
+  [[nodiscard]] inline PublishLayouts* prepare(const Connection& connection,
+                                               PublishLayouts& layouts, DeliveryFlags& flags);
+  // Adds a new topic alias only if the packet fits.
+  static void choose_alias(const Connection& connection, PublishLayouts& layouts,
+                           DeliveryFlags& flags);
+  // `layouts` is the result of `prepare` for the message `whole`.
+  inline void send(Connection& connection, PublishLayouts& layouts, const DeliveryFlags& flags,
+                   const PublishLayouts& whole);
   [[gnu::noinline]] void set_alias(OutboundAliases& aliases, mqtt::TopicName topic,
                                    std::uint16_t alias);
   // Tells traces and Stages about a message that was sent.
@@ -149,6 +150,8 @@ class Delivery {
   FrontProbe* probe_;
   Stages* stages_;
   PublishLayouts single_;  // Layouts of a message that goes to only one receiver.
+  Unmounting unmounting_;
+  DropReason unfit_ = DropReason::kTooLarge;
 };
 
 }  // namespace godwit::front

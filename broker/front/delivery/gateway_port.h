@@ -7,6 +7,7 @@
 #pragma once
 
 #include <optional>
+#include <string>
 #include <string_view>
 #include <utility>
 
@@ -68,8 +69,10 @@ class GatewayPort {
   void dropped(ConnectionIndex client, mqtt::TopicName topic, DropReason reason) {
     needs_.probe.message_dropped(reason);
     if (needs_.probe.traces() != nullptr) {
-      needs_.probe.traces()->note_drop({client_id_of(at(client)), at(client).address, topic},
-                                       name_of(reason));
+      needs_.probe.traces()->note_drop(
+          {client_id_of(at(client)), at(client).address,
+           mqtt::TopicName::from_checked(mounted(client, topic.text()))},
+          name_of(reason));
     }
   }
 
@@ -101,10 +104,11 @@ class GatewayPort {
     const access::Subject subject = slot->session.subject();
     if (topics.find_first_of("+#") == std::string_view::npos) {
       return needs_.policy.authorize(subject, access::Action::kSubscribe,
-                                     mqtt::TopicName::from_checked(topics));
+                                     mqtt::TopicName::from_checked(mounted(client, topics)));
     }
     return !mqtt::TopicFilter::check(topics, settings().limits.codec) &&
-           needs_.policy.authorize_filter(subject, mqtt::TopicFilter::from_checked(topics)) ==
+           needs_.policy.authorize_filter(
+               subject, mqtt::TopicFilter::from_checked(mounted(client, topics))) ==
                access::FilterAccess::kAll;
   }
 
@@ -115,7 +119,8 @@ class GatewayPort {
     const SessionSlot* slot = at(client).slot();
     const auto allows = [&](mqtt::Qos qos) {
       return needs_.policy.authorize(slot->session.subject(),
-                                     access::Request::to_publish(qos, false), topic);
+                                     access::Request::to_publish(qos, false),
+                                     mqtt::TopicName::from_checked(mounted(client, topic.text())));
     };
     if (slot == nullptr || allows(asked) || !allows(mqtt::Qos::kExactlyOnce)) {
       return false;
@@ -128,11 +133,18 @@ class GatewayPort {
   // from before is not used again.
   [[nodiscard]] std::uint32_t access_version() const { return access_version_; }
   void access_changed() { ++access_version_; }
-  // This number also changes with the bans.
+  // This number also changes with the bans and the tenants.
   [[nodiscard]] std::uint32_t guards_version() const { return access_version_ + bans_version_; }
   void bans_changed() { ++bans_version_; }
 
  private:
+  // A gateway knows topics and filters as its client does, and the rules know those of the broker.
+  // The prefix has no wildcard, so it is put before a filter as before a topic.
+  [[nodiscard]] std::string mounted(ConnectionIndex client, std::string_view text) const {
+    return at(client).is_mounted ? at(client).membership().mount().topic(text, false)
+                                 : std::string(text);
+  }
+
   Needs needs_;
   std::uint32_t rules_version_ = 0;
   std::uint32_t bans_version_ = 0;

@@ -92,6 +92,7 @@ struct PlaceQuery {
   TenantId tenant;
   std::string topic;
   std::size_t bytes = 0;
+  std::size_t tenant_bytes_left = SIZE_MAX;  // The store may grow by so much for this client.
 };
 struct PlaceAnswer {
   ConnectionId client;

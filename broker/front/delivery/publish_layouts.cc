@@ -1,5 +1,8 @@
 #include "broker/front/delivery/publish_layouts.h"
 
+#include "broker/mqtt/codec/packet_writer.h"
+#include "broker/mqtt/codec/publish_parts.h"
+
 namespace godwit::front {
 namespace {
 
@@ -75,20 +78,42 @@ PublishLayouts::Layout& PublishLayouts::layout(mqtt::ProtocolVersion version, mq
   layout.packet_id_offset = packet_id_offset(layout.bytes, packet.topic.text().size());
 }
 
-std::size_t PublishLayouts::size(mqtt::ProtocolVersion version, mqtt::Qos qos,
-                                 const mqtt::PublishTailoring& tailoring) {
-  return tailoring.empty() || !mqtt::is_v5(version) ? layout(version, qos).bytes.size()
-                                                    : tailored_size(qos, tailoring);
+mqtt::Frame PublishLayouts::frame(mqtt::ProtocolVersion version, mqtt::Qos qos) {
+  const Layout& its = layout(version, qos);
+  return {mqtt::PacketType::kPublish, static_cast<std::uint8_t>(static_cast<unsigned>(qos) << 1U),
+          its.bytes.subspan(its.packet_id_offset - publish_->topic.text().size() - 2), its.bytes};
 }
 
-std::size_t PublishLayouts::tailored_size(mqtt::Qos qos, const mqtt::PublishTailoring& tailoring) {
-  return mqtt::TailoredPublish(layout(mqtt::ProtocolVersion::k5_0, qos).bytes, tailoring).size();
+std::size_t PublishLayouts::size(mqtt::ProtocolVersion version, mqtt::Qos qos,
+                                 const mqtt::PublishTailoring& tailoring) {
+  const Layout& its = layout(version, qos);
+  if (tailoring.empty()) {
+    return its.bytes.size();
+  }
+  return tailoring.has_properties() && mqtt::is_v5(version)
+             ? tailored_size(its, tailoring)
+             : mqtt::packet_size(remaining_without(its, tailoring.prefix_bytes));
+}
+
+std::size_t PublishLayouts::tailored_size(const Layout& layout,
+                                          const mqtt::PublishTailoring& tailoring) {
+  return mqtt::TailoredPublish(layout.bytes, tailoring).size();
+}
+
+std::size_t PublishLayouts::remaining_without(const Layout& layout,
+                                              std::size_t prefix_bytes) const {
+  return 2 + publish_->topic.text().size() - prefix_bytes + layout.bytes.size() -
+         layout.packet_id_offset;
 }
 
 void PublishLayouts::send(Wire& wire, Connection& to, const DeliveryFlags& flags) {
   Layout& layout = this->layout(to.version, flags.qos);
-  if (!flags.tailoring.empty() && mqtt::is_v5(to.version)) {
-    send_tailored(wire, to, flags, layout);
+  if (!flags.tailoring.empty()) {
+    if (flags.tailoring.has_properties() && mqtt::is_v5(to.version)) {
+      send_tailored(wire, to, flags, layout);
+    } else {
+      send_without_prefix(wire, to, flags, layout);
+    }
     return;
   }
   const bool has_id = flags.qos != mqtt::Qos::kAtMostOnce;
@@ -111,6 +136,34 @@ void PublishLayouts::send(Wire& wire, Connection& to, const DeliveryFlags& flags
   patch(head_.data());
   wire.append(to, head_);
   send_rest(wire, to, layout, head_size);
+}
+
+// The copy begins so far into the layout that its own start fits before the rest of the topic.
+[[gnu::noinline, gnu::flatten]] void PublishLayouts::send_without_prefix(Wire& wire, Connection& to,
+                                                                         const DeliveryFlags& flags,
+                                                                         Layout& layout) {
+  const std::size_t remaining = remaining_without(layout, flags.tailoring.prefix_bytes);
+  const std::size_t skipped = layout.bytes.size() - mqtt::packet_size(remaining);
+  const std::size_t topic_size = publish_->topic.text().size() - flags.tailoring.prefix_bytes;
+  const bool has_id = flags.qos != mqtt::Qos::kAtMostOnce;
+  const auto patch = [&](std::byte* packet) {
+    std::byte* const topic =
+        mqtt::write_publish_start(packet, low_half_of_first_byte(flags), remaining, topic_size);
+    if (has_id) {
+      topic[topic_size] = std::byte(flags.packet_id.value() >> 8U);
+      topic[topic_size + 1] = std::byte(flags.packet_id.value() & 0xFFU);
+    }
+  };
+  if (layout.bytes.size() <= WriteBuffer::kContiguousMax) {
+    patch(wire.append(to, layout.bytes.subspan(skipped)));
+    return;
+  }
+  const std::size_t head_end = layout.packet_id_offset + (has_id ? 2 : 0);
+  const ByteView head = layout.bytes.subspan(skipped, head_end - skipped);
+  head_.assign(head.begin(), head.end());
+  patch(head_.data());
+  wire.append(to, head_);
+  send_rest(wire, to, layout, head_end);
 }
 
 [[gnu::noinline]] void PublishLayouts::send_tailored(Wire& wire, Connection& to,

@@ -28,7 +28,7 @@ struct DeliveryFlags {
   bool retain = false;
   bool dup = false;
   mqtt::PacketId packet_id = mqtt::kNoPacketId;  // Set exactly if qos is not 0.
-  mqtt::PublishTailoring tailoring;              // Used in 5.0 only.
+  mqtt::PublishTailoring tailoring;              // Its properties are for 5.0 only.
 };
 
 class PublishLayouts {
@@ -48,6 +48,8 @@ class PublishLayouts {
 
   [[nodiscard]] const mqtt::Publish& publish() const { return *publish_; }
   [[nodiscard]] Instant received() const { return received_; }
+  // Returns the packet from which the copies for such receivers are made.
+  [[nodiscard]] mqtt::Frame frame(mqtt::ProtocolVersion version, mqtt::Qos qos);
   // Returns the size of the packet that `send` would append.
   [[nodiscard]] std::size_t size(mqtt::ProtocolVersion version, mqtt::Qos qos,
                                  const mqtt::PublishTailoring& tailoring);
@@ -66,8 +68,11 @@ class PublishLayouts {
 
   Layout& layout(mqtt::ProtocolVersion version, mqtt::Qos qos);
   void encode(Layout& layout, mqtt::ProtocolVersion version, mqtt::Qos qos);
-  [[nodiscard, gnu::noinline]] std::size_t tailored_size(mqtt::Qos qos,
-                                                         const mqtt::PublishTailoring& tailoring);
+  [[nodiscard, gnu::noinline]] static std::size_t tailored_size(
+      const Layout& layout, const mqtt::PublishTailoring& tailoring);
+  // Returns the Remaining Length of the packet without so many bytes of its topic.
+  [[nodiscard]] std::size_t remaining_without(const Layout& layout, std::size_t prefix_bytes) const;
+  void send_without_prefix(Wire& wire, Connection& to, const DeliveryFlags& flags, Layout& layout);
   void send_tailored(Wire& wire, Connection& to, const DeliveryFlags& flags, Layout& layout);
   // Appends what follows the head of a long packet.
   void send_rest(Wire& wire, Connection& to, Layout& layout, std::size_t offset) const;

@@ -23,15 +23,13 @@ Duration step_of(const RateRule& rule) {
   return is_long ? kLongStep : Rate::kStep;
 }
 
-// Returns null before the login, and after the end of the connection.
-const access::Principal* proven_principal_of(const Connection& connection) {
-  if (const auto* waiting = std::get_if<AwaitOpen>(&connection.state)) {
-    return &waiting->connect->principal;
-  }
-  if (const auto* waiting = std::get_if<AwaitShard>(&connection.state)) {
-    return &waiting->connect->principal;
-  }
-  return connection.is<Open>() ? &connection.slot()->session.principal : nullptr;
+// Returns this node's part of the tenant's rates.
+PublishRates rates_of(const Membership& member) {
+  const auto part = [](std::uint32_t whole, std::uint32_t share) {
+    return Rate{share == 0 ? whole : std::min(whole, share)};
+  };
+  return {part(member.quotas().messages_per_second, member.account().messages_share),
+          part(member.quotas().bytes_per_second, member.account().bytes_share)};
 }
 
 }  // namespace
@@ -63,30 +61,35 @@ bool Throttle::choose(Connection& connection, const access::Subject& who, bool m
                             session::host_in(connection.address)};
   const RatePlan::Table* table =
       plan_ == nullptr || connection.is_connector ? nullptr : plan_->for_client(candidate);
-  if (table == nullptr || !table->rule.limits_clients()) {
-    forget(connection);
-    return true;
-  }
-  const bool counts = table->rule.connections_max != 0 && !connection.is_quiet;
-  const RateLedger::Holder holder{
-      table->account_of(candidate, connection.is_local, settings.hash_key),
-      counts ? siphash(settings.hash_key, as_bytes(who.client_id)) | 1U : 0};
+  const bool has_tenant_rate = connection.is_mounted && connection.membership().quotas().has_rate();
+  Seat seat{table != nullptr && table->rule.limits_clients() ? table : nullptr, {}, {}};
   // The client enters before it leaves, so that no other client gets its place in between.
-  RateAccount* account =
-      settings.rate_ledger->enter(holder, may_refuse ? table->rule.connections_max : 0, needs_.now);
-  forget(connection);
-  if (account == nullptr) {
-    return false;
+  if (seat.table != nullptr) {
+    const bool counts = table->rule.connections_max != 0 && !connection.is_quiet;
+    seat.of_table.holder = {table->account_of(candidate, connection.is_local, settings.hash_key),
+                            counts ? siphash(settings.hash_key, as_bytes(who.client_id)) | 1U : 0};
+    seat.of_table.account = settings.rate_ledger->enter(
+        seat.of_table.holder, may_refuse ? table->rule.connections_max : 0, needs_.now);
   }
-  seats_[connection.id.index.value()] = {table, holder, account};
+  const bool is_refused = seat.table != nullptr && seat.of_table.account == nullptr;
+  if (has_tenant_rate && !is_refused) {
+    seat.of_tenant.holder = {siphash(settings.hash_key, as_bytes(mqtt::tenant_of(who.client_id)))};
+    seat.of_tenant.account = settings.rate_ledger->enter(seat.of_tenant.holder, 0, needs_.now);
+  }
+  forget(connection);
+  if (is_refused || (seat.table == nullptr && !has_tenant_rate)) {
+    return !is_refused;
+  }
+  seats_[connection.id.index.value()] = seat;
   // The gateways for HTTP and CoAP call `charge_request` instead.
-  connection.is_metered = table->rule.limits_publishes() &&
-                          (!connection.is_local || who.client_id.starts_with(kAmqpClientPrefix));
+  connection.is_metered =
+      (has_tenant_rate || table->rule.limits_publishes()) &&
+      (!connection.is_local || mqtt::own_client_id(who.client_id).starts_with(kAmqpClientPrefix));
   return true;
 }
 
 void Throttle::choose_again(Connection& connection) {
-  if (const access::Principal* principal = proven_principal_of(connection)) {
+  if (const access::Principal* principal = principal_of(connection)) {
     choose(connection, {*principal, client_id_of(connection)}, /*may_refuse=*/false);
   } else {
     forget(connection);
@@ -102,15 +105,39 @@ void Throttle::leave(Connection& connection) {
   if (connection.waits_for_rate) {
     resume(connection, seat);
   }
-  if (seat.paid_bytes != 0) {
-    seat.account->refund(seat.table->rule, seat.paid_bytes);
+  const auto give_up = [&](const Buckets& buckets, const PublishRates& rates) {
+    if (seat.paid_bytes != 0) {
+      buckets.account->refund(rates, seat.paid_bytes);
+    }
+    needs_.settings.rate_ledger->leave(buckets.holder, needs_.now);
+  };
+  if (seat.of_table.account != nullptr) {
+    give_up(seat.of_table, seat.table->rule.publish_rates());
+  }
+  if (seat.of_tenant.account != nullptr) {
+    give_up(seat.of_tenant, rates_of(connection.membership()));
   }
   connection.is_metered = false;
-  needs_.settings.rate_ledger->leave(seat.holder, needs_.now);
   note_dropped_records();
 }
 
 // --- limits --------------------------------------------------------------------------------------
+
+Instant Throttle::pay(const Connection& connection, const Seat& seat, std::uint32_t bytes,
+                      Instant now) {
+  Instant due = now;
+  if (seat.of_tenant.account != nullptr) {
+    tenancy::Account& account = connection.membership().account();
+    due = seat.of_tenant.account->pay(rates_of(connection.membership()), bytes, now);
+    account.metered_bytes.fetch_add(bytes, std::memory_order_relaxed);
+    if (due > now) {
+      ++account.rate_delays;
+    }
+  }
+  return seat.table == nullptr ? due
+                               : std::max(due, seat.of_table.account->pay(
+                                                   seat.table->rule.publish_rates(), bytes, now));
+}
 
 bool Throttle::holds(Connection& connection, const mqtt::Frame& frame) {
   Seat& seat = seats_.at(connection.id.index.value());
@@ -118,11 +145,11 @@ bool Throttle::holds(Connection& connection, const mqtt::Frame& frame) {
     return false;
   }
   seat.paid_bytes = static_cast<std::uint32_t>(frame.bytes.size());
-  const Instant due = seat.account->pay(seat.table->rule, seat.paid_bytes, needs_.now);
+  const Instant due = pay(connection, seat, seat.paid_bytes, needs_.now);
   if (due <= needs_.now) {
     return false;
   }
-  const Duration step = step_of(seat.table->rule);
+  const Duration step = seat.of_tenant.account != nullptr ? Rate::kStep : step_of(seat.table->rule);
   seat.due = add_saturating(due, (step - due.time_since_epoch() % step) % step);
   waiting_.emplace(seat.due, connection.id.index);
   connection.waits_for_rate = true;
@@ -138,20 +165,29 @@ std::uint32_t Throttle::charge(ConnectionIndex client, std::uint32_t bytes, Inst
     return 0;
   }
   const Seat& seat = found->second;
-  const Instant due = seat.account->due(seat.table->rule, bytes);
+  const Connection& connection = needs_.connections.at(client);
+  Instant due = now;
+  if (seat.of_tenant.account != nullptr) {
+    due = seat.of_tenant.account->due(rates_of(connection.membership()), bytes);
+    connection.membership().account().rate_delays += due > now ? 1 : 0;
+  }
+  if (seat.table != nullptr) {
+    due = std::max(due, seat.of_table.account->due(seat.table->rule.publish_rates(), bytes));
+  }
   if (due <= now) {
-    seat.account->pay(seat.table->rule, bytes, now);
+    pay(connection, seat, bytes, now);
     return 0;
   }
-  note_refusal(needs_.connections.at(client), RateLimit::kPublishes);
+  note_refusal(connection, RateLimit::kPublishes);
   const Duration wait = std::min<Duration>(due - now, std::chrono::hours(24));
   return static_cast<std::uint32_t>(std::chrono::ceil<std::chrono::seconds>(wait).count());
 }
 
 bool Throttle::has_all_subscriptions(const Connection& connection, std::size_t held) const {
   const auto found = seats_.find(connection.id.index.value());
-  const std::size_t held_max =
-      found == seats_.end() ? 0 : found->second.table->rule.subscriptions_max;
+  const std::size_t held_max = found == seats_.end() || found->second.table == nullptr
+                                   ? 0
+                                   : found->second.table->rule.subscriptions_max;
   return held_max != 0 && held >= held_max;
 }
 
@@ -163,6 +199,16 @@ void Throttle::catch_up() {
     if (plan_ == nullptr || plan_->flapping().connects_max == 0) {
       needs_.settings.rate_ledger->forget_flapping();
     }
+  }
+  if (std::exchange(tenants_, needs_.settings.tenants) != tenants_) {
+    needs_.connections.for_each([this](Connection& connection) {
+      const auto seat =
+          connection.is_mounted ? seats_.find(connection.id.index.value()) : seats_.end();
+      const bool had_rate = seat != seats_.end() && seat->second.of_tenant.account != nullptr;
+      if (connection.is_mounted && had_rate != connection.membership().quotas().has_rate()) {
+        choose_again(connection);
+      }
+    });
   }
   while (next_deadline() <= needs_.now) {
     const ConnectionIndex index = waiting_.begin()->second;
@@ -199,11 +245,12 @@ void Throttle::log_once(const Connection& connection, Seat& seat, RateLimit limi
     return;
   }
   seat.logged |= 1U << number;
-  needs_.log.client_event(LogLevel::kInfo, "rate_exceeded",
-                          {{"peer", connection.address},
-                           {"client", client_id_of(connection)},
-                           {"limit", kRateLimitNames[number]},
-                           {"table", std::to_string(seat.table->number)}});
+  needs_.log.client_event(
+      LogLevel::kInfo, "rate_exceeded",
+      {{"peer", connection.address},
+       {"client", client_id_of(connection)},
+       {"limit", kRateLimitNames[number]},
+       {"table", seat.table != nullptr ? std::to_string(seat.table->number) : "tenant"}});
 }
 
 }  // namespace godwit::front

@@ -1,5 +1,6 @@
-// The Throttle gives each client of a front its `[[rate]]` table, and stops reading from a client
-// whose next PUBLISH is not due yet (ADR 0052). A client without a table costs it no memory.
+// The Throttle gives each client of a front its `[[rate]]` table and the rate of its tenant, and
+// stops reading from a client whose next PUBLISH is not due yet (ADR 0052). A client with neither
+// costs it no memory.
 //
 // Thread: the front's. Pure.
 #pragma once
@@ -44,7 +45,7 @@ class Throttle {
   [[nodiscard]] bool enter(Connection& connection, const access::Subject& who) {
     return choose(connection, who, /*may_refuse=*/true);
   }
-  // Chooses the table again after the client's grant has changed. It refuses nobody.
+  // Chooses the table again after the client's grant or tenant has changed. It refuses nobody.
   void choose_again(Connection& connection);
   void forget(Connection& connection) {
     if (!seats_.empty()) {
@@ -67,9 +68,10 @@ class Throttle {
   }
   [[nodiscard]] bool has_all_subscriptions(const Connection& connection, std::size_t held) const;
 
-  // Takes over a new plan from the settings, and resumes the clients that are due.
+  // Takes over a new plan or new tenants from the settings, and resumes the clients that are due.
   void advance() {
-    if (plan_ != needs_.settings.rates || !waiting_.empty()) [[unlikely]] {
+    if (plan_ != needs_.settings.rates || tenants_ != needs_.settings.tenants || !waiting_.empty())
+        [[unlikely]] {
       catch_up();
     }
   }
@@ -83,10 +85,14 @@ class Throttle {
   void note_dropped_records();
 
  private:
+  struct Buckets {
+    RateLedger::Holder holder;
+    RateAccount* account = nullptr;  // It is null if there is no such limit.
+  };
   struct Seat {
     const RatePlan::Table* table = nullptr;
-    RateLedger::Holder holder;
-    RateAccount* account = nullptr;
+    Buckets of_table;
+    Buckets of_tenant;
     Instant due = {};              // The connection waits until then.
     std::uint32_t paid_bytes = 0;  // The next packet has this size and is paid for.
     std::uint32_t logged = 0;      // It has a bit for each RateLimit.
@@ -94,13 +100,17 @@ class Throttle {
 
   bool choose(Connection& connection, const access::Subject& who, bool may_refuse);
   void leave(Connection& connection);
+  // Returns when the message may pass.
+  static Instant pay(const Connection& connection, const Seat& seat, std::uint32_t bytes,
+                     Instant now);
   [[nodiscard]] std::uint32_t charge(ConnectionIndex client, std::uint32_t bytes, Instant now);
   void catch_up();
   void resume(Connection& connection, const Seat& seat);
   void log_once(const Connection& connection, Seat& seat, RateLimit limit) const;
 
   Needs needs_;
-  std::shared_ptr<const RatePlan> plan_;           // The seats point into it.
+  std::shared_ptr<const RatePlan> plan_;  // The seats point into it.
+  std::shared_ptr<const tenancy::Tenants> tenants_;
   std::unordered_map<std::uint32_t, Seat> seats_;  // The key is the connection's index.
   std::set<std::pair<Instant, ConnectionIndex>> waiting_;
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <string>
 
+#include "broker/mqtt/text/tenant_names.h"
+
 namespace godwit::front {
 
 bool stamp_sender(mqtt::Publish& publish, const Sender& sender, const FrontSettings& settings,
@@ -23,7 +25,8 @@ bool stamp_sender(mqtt::Publish& publish, const Sender& sender, const FrontSetti
     }
   }
   if (!sender.client_id.empty()) {
-    writer.pair(kClientStamp, sender.client_id);
+    writer.pair(kClientStamp, settings.tenants != nullptr ? mqtt::own_client_id(sender.client_id)
+                                                          : sender.client_id);
   }
   if (!sender.user_name.empty()) {
     writer.pair(kUserStamp, sender.user_name);

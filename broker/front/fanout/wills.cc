@@ -44,8 +44,15 @@ bool Wills::is_allowed(const Author& author, const mqtt::Publish& will, Instant 
                                    .has_grant = !author.subject.principal.grant.empty()};
   const bool is_out = (logins != nullptr && logins->is_removed(owner)) ||
                       (bans != nullptr && bans->find({author.subject.client_id, user, {}}, now));
-  return !is_out &&
-         needs_.policy.authorize(author.subject, access::Request::to_publish(will.qos, will.retain),
+  const tenancy::Tenant* tenant =
+      needs_.settings.tenants == nullptr
+          ? nullptr
+          : needs_.settings.tenants->find(mqtt::tenant_of(author.subject.client_id));
+  access::Subject subject = author.subject;
+  subject.has_no_tenant = subject.has_no_tenant ||
+                          (needs_.settings.tenants == nullptr && !needs_.policy.names_tenants());
+  return !is_out && (tenant == nullptr || tenant->state < tenancy::State::kRemoving) &&
+         needs_.policy.authorize(subject, access::Request::to_publish(will.qos, will.retain),
                                  will.topic);
 }
 

@@ -45,12 +45,12 @@ bool Delays::is_on(std::string_view client_id) const {
 
 Result<Delays::Asked, Delays::Fault> Delays::read(mqtt::TopicName topic, std::size_t bytes) const {
   const DelayedLimits& limits = needs_.settings.delayed;
-  const std::string_view rest = topic.text().substr(kDelayedPrefix.size());
+  const std::string_view rest = topic.text().substr(mqtt::kDelayedPrefix.size());
   std::uint32_t seconds = 0;
   const auto [end, error] = std::from_chars(rest.begin(), rest.end(), seconds);
   const std::string_view tail(end, rest.end());
   if (error == std::errc::invalid_argument || tail.size() < 2 || tail.front() != '/' ||
-      tail.substr(1).starts_with(kDelayedPrefix)) {
+      tail.substr(1).starts_with(mqtt::kDelayedPrefix)) {
     return fail(Fault::kInvalid);
   }
   if (error != std::errc() || seconds > limits.seconds_max) {

@@ -11,10 +11,9 @@
 #include "base/telemetry/log.h"
 #include "broker/front/fanout/acceptance.h"
 #include "broker/front/shards/shard_publisher.h"
+#include "broker/mqtt/text/history.h"
 
 namespace godwit::front {
-
-inline constexpr std::string_view kDelayedPrefix = "$delayed/";
 
 class Delays {
  public:
@@ -36,7 +35,7 @@ class Delays {
   // Says whether a message of this topic is delayed. Without the option it is not, and the log says
   // so.
   [[nodiscard]] bool applies(mqtt::TopicName topic, std::string_view client_id) const {
-    return topic.text().starts_with(kDelayedPrefix) && is_on(client_id);
+    return topic.text().starts_with(mqtt::kDelayedPrefix) && is_on(client_id);
   }
   // Takes a topic to which this applies, and the size of the payload and the properties.
   [[nodiscard]] Result<Asked, Fault> read(mqtt::TopicName topic, std::size_t bytes) const;

@@ -240,13 +240,21 @@ inline void PublishFlow::route(Connection& connection, const mqtt::Publish& publ
 }
 
 ReasonCode PublishFlow::check(const SessionSlot& slot, const mqtt::Publish& publish) const {
-  // E-089: clients may not publish to the broker's own topics.
-  if (is_broker_topic(publish.topic)) {
-    return ReasonCode::kNotAuthorized;
-  }
-  // E-034: clients may not publish to the name of a shared subscription.
-  if (publish.topic.text().starts_with("$share/")) {
-    return ReasonCode::kTopicNameInvalid;
+  if (publish.topic.begins_with_dollar()) {
+    // E-089: clients may not publish to the broker's own topics.
+    if (is_broker_topic(publish.topic)) {
+      return ReasonCode::kNotAuthorized;
+    }
+    // E-034: clients may not publish to the name of a shared subscription.
+    if (publish.topic.text().starts_with("$share/")) {
+      return ReasonCode::kTopicNameInvalid;
+    }
+    // Such a topic is outside of every mount. A delayed message comes here again, with its own.
+    if (slot.connection->is_mounted && (needs_.settings.delayed.messages_max == 0 ||
+                                        !publish.topic.text().starts_with(mqtt::kDelayedPrefix))) {
+      needs_.probe.denied(DeniedAction::kPublish);
+      return ReasonCode::kNotAuthorized;
+    }
   }
   if (!needs_.policy.authorize(slot.session.subject(),
                                access::Request::to_publish(publish.qos, publish.retain),

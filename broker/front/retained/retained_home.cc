@@ -84,8 +84,12 @@ Place RetainedHome::place_for(const PlaceQuery& query, Instant now) {
     store_.read(query.tenant, mqtt::TopicFilter::from_checked(query.topic), now, 1, after, found);
     before = found.empty() ? 0 : before;
   }
-  if (before >= query.bytes || (before > 0 && !has_few_bytes())) {
+  const bool has_quota = query.tenant_bytes_left != SIZE_MAX;
+  if (before >= query.bytes || (before > 0 && !has_few_bytes() && !has_quota)) {
     return Place::kReplaces;
+  }
+  if (query.bytes - before > query.tenant_bytes_left) {
+    return Place::kFull;
   }
   return store_.is_full_for(query.tenant, topic, query.bytes) ? Place::kFull : Place::kFree;
 }

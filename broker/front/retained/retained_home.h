@@ -10,6 +10,7 @@
 
 #include "broker/front/common/probe.h"
 #include "broker/front/delivery/mailroom.h"
+#include "broker/front/retained/retained_tallies.h"
 #include "broker/front/retained/stub_reads.h"
 #include "broker/front/shards/shard_link.h"
 #include "broker/front/state/connect_packet.h"
@@ -46,6 +47,8 @@ class RetainedHome {
   [[nodiscard]] bool is_nearly_full() const;
   // Returns how many messages and bytes can be added before the limits are reached.
   [[nodiscard]] routing::RetainedLimits left() const { return store_.left(); }
+  // Returns an object that counts this store for tenants. There may be only one.
+  [[nodiscard]] RetainedTallies make_tallies() { return RetainedTallies(store_); }
   // Decides whether a message has a place. Called only at the topic's home.
   [[nodiscard]] Place place_for(const PlaceQuery& query, Instant now);
   // Stores, replaces or removes a retained message whose home is this front. Never refuses: the

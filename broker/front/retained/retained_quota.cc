@@ -16,12 +16,28 @@ constexpr std::size_t kParts = 16;
 // because the client does not read its replies.
 constexpr Duration kPatience = std::chrono::seconds(1);
 
+// Returns what is left of the quota of the client's tenant. Returns SIZE_MAX if there is no quota,
+// or if so much is left that the messages in flight cannot use it up.
+std::size_t tenant_bytes_left(const Connection* connection) {
+  constexpr std::uint64_t kAmpleBytesMin = std::uint64_t{8} << 20U;
+  constexpr std::uint64_t kAmpleBytesMax = std::uint64_t{64} << 20U;
+  if (connection == nullptr || !connection->is_mounted) {
+    return SIZE_MAX;
+  }
+  const Membership& member = connection->membership();
+  const std::uint64_t max = member.quotas().retained_bytes_max;
+  const std::uint64_t left =
+      max - std::min(max, static_cast<std::uint64_t>(member.account().retained_bytes.load()));
+  return max == 0 || left > std::clamp(max / 2, kAmpleBytesMin, kAmpleBytesMax) ? SIZE_MAX : left;
+}
+
 }  // namespace
 
 // --- clients -------------------------------------------------------------------------------------
 
 bool RetainedQuota::holds_retained(Connection& connection, const mqtt::Frame& frame, Instant now) {
-  if (!connection.is<Open>() || !needs_.retained.is_nearly_full()) {
+  if (!connection.is<Open>() ||
+      (!needs_.retained.is_nearly_full() && tenant_bytes_left(&connection) == SIZE_MAX)) {
     return false;
   }
   auto at = clients_.find(connection.id);
@@ -64,6 +80,12 @@ bool RetainedQuota::take(const ConnectionId& id) {
 void RetainedQuota::tell(const ConnectionId& id, Client& client, bool has_place) {
   client.state = has_place ? Client::State::kHasPlace : Client::State::kHasNone;
   Connection* connection = needs_.connections.find(id);
+  if (!has_place && connection != nullptr && client.query.bytes > client.query.tenant_bytes_left) {
+    ++connection->membership().account().refused_retained;
+    needs_.log.client_event(LogLevel::kInfo, "tenant_retained_full",
+                            {{"client", client_id_of(*connection)},
+                             {"detail", "the tenant is at its retained_bytes_max"}});
+  }
   if (connection != nullptr && std::exchange(connection->waits_for_shards, false)) {
     needs_.wire.effect(ResumeInput{id.index});
   }
@@ -71,7 +93,8 @@ void RetainedQuota::tell(const ConnectionId& id, Client& client, bool has_place)
 
 // --- homes ---------------------------------------------------------------------------------------
 
-void RetainedQuota::ask_home(const PlaceQuery& query, Instant now) {
+void RetainedQuota::ask_home(PlaceQuery& query, Instant now) {
+  query.tenant_bytes_left = tenant_bytes_left(needs_.connections.find(query.client));
   const auto topic = mqtt::TopicName::from_checked(query.topic);
   if (needs_.retained.is_home(query.tenant, topic)) {
     hear({query.client, needs_.retained.place_for(query, now)}, now);
@@ -171,7 +194,9 @@ void RetainedQuota::conclude(Place place, Instant now) {
     first_ = id;
     lets_go_until_ = now + kPatience;
   }
-  if (place == Place::kFree && (part_.messages_max == 0 || part_.bytes_max < bytes)) {
+  const bool fills_tenant = client->second.query.tenant_bytes_left / kParts / in_line_then_ < bytes;
+  if (place == Place::kFree &&
+      (part_.messages_max == 0 || part_.bytes_max < bytes || fills_tenant)) {
     in_time_ = 0;  // Catch up again, so that the next decision counts this message.
   } else if (place == Place::kFree) {
     --part_.messages_max;

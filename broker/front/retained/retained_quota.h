@@ -12,6 +12,8 @@
 // them before it catches up again. Fronts that accept at the same moment can exceed a home's limit,
 // by at most one message for each other front. All nodes store these messages too.
 //
+// The quota of a tenant is one more such limit, for its clients alone.
+//
 // The front reads no more input from a client whose publish waits.
 //
 // Thread: the front's. Pure.
@@ -42,6 +44,7 @@ class RetainedQuota {
     ShardLink& link;
     Mailroom& mailroom;
     Wire& wire;
+    const Log& log;
   };
   explicit RetainedQuota(const Needs& needs) : needs_(needs) {}
 
@@ -92,7 +95,7 @@ class RetainedQuota {
   // already.
   [[nodiscard]] std::optional<Client> client_of(const Connection& connection,
                                                 const mqtt::Frame& frame, Instant now) const;
-  void ask_home(const PlaceQuery& query, Instant now);
+  void ask_home(PlaceQuery& query, Instant now);
   bool take(const ConnectionId& id);
   void look();
   void leave_line();

@@ -7,6 +7,7 @@
 
 #include "base/encoding/percent.h"
 #include "broker/front/state/session_table.h"
+#include "broker/mqtt/text/tenant_names.h"
 
 namespace godwit::front {
 namespace {
@@ -88,6 +89,10 @@ void ClientEvents::add(const Source& source, std::string_view kind, Fill fill) {
   EventJson json;
   json["event"] = kind;
   json["client_id"] = source.client_id;
+  if (const std::string_view tenant = mqtt::tenant_of(source.client_id);
+      !tenant.empty() && settings_->tenants != nullptr) {
+    json["tenant"] = tenant;
+  }
   json["user"] = source.user_name.empty() ? EventJson() : EventJson(source.user_name);
   json["address"] = source.address;
   json["node"] = source.node.value();

@@ -1,5 +1,7 @@
 #include "broker/front/state/connection.h"
 
+#include <algorithm>
+
 #include "base/check.h"
 #include "broker/front/state/session_table.h"
 
@@ -20,12 +22,29 @@ std::string_view client_id_of(const Connection& connection) {
   return std::visit(of_connect, connection.state);
 }
 
+const access::Principal* principal_of(const Connection& connection) {
+  if (const auto* waiting = std::get_if<AwaitOpen>(&connection.state)) {
+    return &waiting->connect->principal;
+  }
+  if (const auto* waiting = std::get_if<AwaitShard>(&connection.state)) {
+    return &waiting->connect->principal;
+  }
+  return connection.is<Open>() ? &connection.slot()->session.principal : nullptr;
+}
+
 mqtt::DecodeContext decode_context(const Connection& connection, const mqtt::CodecLimits& limits) {
   // A dead letter has more levels and properties than its message.
   constexpr mqtt::CodecLimits kOfConnectors{mqtt::kPacketSizeCeiling, UINT16_MAX, UINT16_MAX};
-  return {.version = connection.version,
-          .sender = mqtt::Sender::kClient,
-          .limits = connection.is_connector ? kOfConnectors : limits};
+  mqtt::DecodeContext context{connection.version, mqtt::Sender::kClient, limits};
+  if (connection.is_connector || connection.is_mounted) [[unlikely]] {
+    if (connection.is_connector) {
+      context.limits = kOfConnectors;
+    } else {
+      context.limits.topic_levels_max = static_cast<std::uint16_t>(std::min<unsigned>(
+          limits.topic_levels_max + connection.membership().mount().levels(), UINT16_MAX));
+    }
+  }
+  return context;
 }
 
 Instant keep_alive_deadline(const Connection& connection) {

@@ -16,6 +16,7 @@
 #include "base/time.h"
 #include "broker/access/authentication/authentication.h"
 #include "broker/front/common/ids.h"
+#include "broker/front/common/rates/membership.h"
 #include "broker/front/state/pending_connect.h"
 #include "broker/front/state/topic_aliases.h"
 #include "broker/front/state/write_buffer.h"
@@ -72,10 +73,11 @@ struct Reauthentication {
   Instant paid_until{};  // Each renewal of a grant moves this time on (connections/auth_flow.h).
 };
 
-// A connection has this part only if its login ends, or can be repeated.
+// A connection has this part only if its login ends, can be repeated, or has a tenant.
 struct LoginState {
   access::LoginEnd end;
   std::unique_ptr<Reauthentication> again = nullptr;  // Null if CONNECT named no method.
+  std::unique_ptr<Membership> membership = nullptr;
 };
 
 // Publishes of one client that wait for their acknowledgement; see shards/pending_acks.h.
@@ -113,6 +115,7 @@ struct Connection {
   bool is_quiet : 1 = false;        // Copied from PeerInfo.
   bool is_suspended : 1 = false;    // Input and output wait for the renewal of a lease (P-7).
   bool wants_reasons : 1 = false;   // MQTT-3.1.2-29: a PUBACK may have a Reason String.
+  bool is_mounted : 1 = false;      // The client has a tenant, and so a membership.
   bool fanning_out = false;         // Input waits for a fan-out over several turns.
   bool had_its_turn = false;        // No more input is processed in this turn.
   // Input is paused until shards reply. The client waits for routes (packets/route_wait.h), its
@@ -139,7 +142,7 @@ struct Connection {
   std::uint16_t listener = 0;                      // Copied from PeerInfo::listener_number.
   std::uint32_t maximum_packet_size = UINT32_MAX;  // The client's limit for packets sent to it.
   std::unique_ptr<TopicAliases> aliases;           // Null if neither direction uses aliases.
-  std::unique_ptr<LoginState> login;               // Null for a login without end and method.
+  std::unique_ptr<LoginState> login;               // Null without end, method and tenant.
   std::unique_ptr<PendingAckLine> pending_acks;    // Null until a publish has to wait.
   // Time of the last complete packet; until the connection is open, time of the last connect step.
   Instant last_packet{};
@@ -154,6 +157,9 @@ struct Connection {
   [[nodiscard]] std::string_view certificate_chain() const {
     return proof == nullptr ? std::string_view() : proof->chain;
   }
+
+  // The connection must be mounted.
+  [[nodiscard]] const Membership& membership() const { return *login->membership; }
 
   template <class State>
   [[nodiscard]] bool is() const {
@@ -192,7 +198,10 @@ static_assert(sizeof(Connection) <= 152);
 // closed.
 [[nodiscard]] std::string_view client_id_of(const Connection& connection);
 
-// Returns the context for decoding the packets of this client.
+// Returns null before the login, and after the end of the connection.
+[[nodiscard]] const access::Principal* principal_of(const Connection& connection);
+
+// Returns the context for decoding the packets of this client. A mount does not count for a limit.
 [[nodiscard]] mqtt::DecodeContext decode_context(const Connection& connection,
                                                  const mqtt::CodecLimits& limits);
 

@@ -29,6 +29,9 @@ struct PendingConnect {
   PeerIdentity peer;            // The connection's peer, during a move to another front.
   access::Principal principal;  // Set once authenticated.
   access::LoginEnd login_end;
+  // Once the tenant is chosen, the client id and the will are mounted, if there is a mount.
+  bool has_chosen_tenant = false;
+  std::string mount;
   mqtt::ProtocolVersion version{};
   bool is_bridge = false;
   bool asks_public_name = false;

@@ -68,8 +68,12 @@ void LocalClient::disconnect() {
 }
 
 void LocalClient::refused(const client::Refusal& refusal) {
-  const bool lacks_login = refusal.reason == mqtt::ReasonCode::kNotAuthorized;
-  failed(lacks_login ? mqtt::ReasonCode::kBadUserNameOrPassword : refusal.reason, {});
+  using enum mqtt::ReasonCode;
+  // The front explains such a refusal only to a client that has logged in, as that of its tenant.
+  if (!refusal.text.empty() && (refusal.reason == kNotAuthorized || refusal.reason == kBanned)) {
+    return failed(kNotAuthorized, refusal.text);
+  }
+  failed(refusal.reason == kNotAuthorized ? kBadUserNameOrPassword : refusal.reason, {});
 }
 
 Result<void, client::RequestError> LocalClient::subscribe(std::span<const std::string> filters,

@@ -1,4 +1,4 @@
-// The words with which a reader asks for a history (docs/history.md). Pure; thread: any.
+// The words with which a client asks for a history (docs/history.md) or a delay. Pure; thread: any.
 #pragma once
 
 #include <algorithm>
@@ -13,6 +13,8 @@
 
 namespace godwit::mqtt {
 
+// A delayed message has the topic $delayed/SECONDS/TOPIC.
+inline constexpr std::string_view kDelayedPrefix = "$delayed/";
 // A reader subscribes to $history/NAME/START/FILTER.
 inline constexpr std::string_view kHistoryPrefix = "$history/";
 

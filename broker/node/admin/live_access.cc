@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <atomic>
 #include <iterator>
+#include <set>
 #include <utility>
 
+#include "base/encoding/whole_number.h"
 #include "base/os/clocks.h"
 #include "broker/access/rules/rule_parser.h"
 #include "broker/config/files/warnings.h"
@@ -15,18 +17,21 @@
 namespace godwit::node {
 namespace {
 
-admin::AccessState state_of_files(const config::Access& files) {
+admin::AccessState state_of_files(const config::Access& files, const config::Config& config) {
   return {.file_users = std::make_shared<const access::PasswordFile>(files.users),
           .file_rules = files.rules ? std::make_shared<const std::string>(*files.rules) : nullptr,
-          .policy = files.policy};
+          .policy = files.policy,
+          .file_tenants = config.tenants};
 }
 
 }  // namespace
 
-LiveAccess::LiveAccess(const config::Access& files, config::AccessConfig config, const Needs& needs)
+LiveAccess::LiveAccess(const config::Access& files, const config::Config& config,
+                       const Needs& needs)
     : needs_(needs),
-      config_(std::move(config)),
-      files_(state_of_files(files)),
+      config_(config.access),
+      tenant_options_(config.tenant_options),
+      files_(state_of_files(files, config)),
       state_(std::make_shared<const admin::AccessState>(files_)) {}
 
 void LiveAccess::connect(std::vector<net::IoMailbox*> fronts) {
@@ -34,7 +39,7 @@ void LiveAccess::connect(std::vector<net::IoMailbox*> fronts) {
   apply({.rules = true});
 }
 
-void LiveAccess::set_files(const config::Access& files, const config::AccessConfig& config) {
+void LiveAccess::set_files(const config::Access& files, const config::Config& config) {
   const bool has_same_rules =
       files_.file_rules != nullptr ? *files_.file_rules == files.rules : !files.rules.has_value();
   access::PasswordFile::Hashes changed;
@@ -45,9 +50,10 @@ void LiveAccess::set_files(const config::Access& files, const config::AccessConf
     changed_users_.set(name);
     has_file_lost_users_ = has_file_lost_users_ || files.users.find(name) == nullptr;
   }
-  of_file_ = config::make_authenticators(files.users, config, needs_.ports);
-  files_ = state_of_files(files);
-  config_ = config;
+  of_file_ = config::make_authenticators(files.users, config.access, needs_.ports);
+  files_ = state_of_files(files, config);
+  config_ = config.access;
+  tenant_options_ = config.tenant_options;
   apply({.users = true, .rules = !has_same_rules});
   warn_of(*state()->policy);  // The authenticators may have changed.
 }
@@ -70,6 +76,10 @@ void LiveAccess::stored(std::string_view key, std::string_view value) {
     changes_.rules = true;
     changed_rules_.set(key);
   }
+  if (key.starts_with(admin::kTenantRecord) || key.starts_with(admin::kSuspensionRecord) ||
+      key.starts_with(admin::kFormerRecord)) {
+    changed_tenants_.set(key);
+  }
   changes_.bans = changes_.bans || key.starts_with(admin::kBanRecord);
   if (!std::exchange(is_posted_, true)) {
     needs_.service.post([this] { apply({}); });
@@ -87,6 +97,7 @@ void LiveAccess::apply(Changes changes) {
   const bool has_new_file = changes.rules;
   PackedMap names;
   PackedMap rule_keys;
+  PackedMap tenant_keys;
   {
     const std::lock_guard lock(mutex_);
     records_.remove_expired(needs_.clock.now());
@@ -96,6 +107,7 @@ void LiveAccess::apply(Changes changes) {
     changes_ = {};
     names = std::exchange(changed_users_, {});
     rule_keys = std::exchange(changed_rules_, {});
+    tenant_keys = std::exchange(changed_tenants_, {});
     is_posted_ = false;
   }
   now->ignores_user_names = config::anonymous_of(config_, now->stored.users().size() > 0) ==
@@ -111,6 +123,8 @@ void LiveAccess::apply(Changes changes) {
   }
   changes.rules = changes.rules || has_letters != before->policy->has_dead_letters();
   now->bans = changes.bans ? now->stored.bans() : before->bans;
+  // A tenant's user must not come before the tenant.
+  apply_tenants(*before, *now, tenant_keys);
   if (changes.users) {
     apply_users(*before, *now, names);
   }
@@ -133,6 +147,65 @@ void LiveAccess::apply(Changes changes) {
   }
   const std::lock_guard lock(mutex_);
   state_ = std::move(now);
+}
+
+void LiveAccess::apply_tenants(const admin::AccessState& before, admin::AccessState& now,
+                               const PackedMap& keys) {
+  now.tenants = before.tenants;
+  const auto lacks = [&](const tenancy::Definition& one) {
+    return !before.tenants->find(one.name);
+  };
+  if (keys.empty() && before.file_tenants == now.file_tenants &&
+      before.tenants->options() == tenant_options_ &&
+      std::ranges::none_of(now.file_tenants, lacks)) {
+    return;
+  }
+  auto tenants = std::make_shared<tenancy::Tenants>(before.tenants->next_edition());
+  tenants->set_options(tenant_options_);
+  std::set<std::string> names;
+  keys.for_each([&](std::string_view key, std::string_view /*value*/) {
+    if (!key.starts_with(admin::kFormerRecord)) {
+      names.insert(admin::StoredAccess::name_in(key));
+    } else if (const auto entry = now.stored.find(key)) {
+      tenants->set_former(entry->record.name, whole_number(entry->record.text).value_or(0));
+    }
+  });
+  for (const admin::AccessState* one : {&before, &std::as_const(now)}) {
+    for (const tenancy::Definition& in_file : one->file_tenants) {
+      names.insert(in_file.name);
+    }
+  }
+  const auto changed = std::make_shared<std::vector<std::string>>();
+  for (const std::string& name : names) {
+    const tenancy::Tenant* former = before.tenants->find(name);
+    if (auto tenant = now.tenant_to_apply(name); !tenant) {
+      tenants->erase(name);
+    } else if (former == nullptr || !former->is_like(*tenant)) {
+      tenants->set(*std::move(tenant));
+    } else {
+      continue;
+    }
+    changed->push_back(name);
+  }
+  now.tenants = tenants;
+  count_sessions(tenants);
+  on_fronts({[in_use = tenants->is_in_use() ? tenants : nullptr, changed](front::Front& front,
+                                                                          front::Turn& turn) {
+    front.steering(turn).set_tenants(in_use, *changed);
+    front.gateway_port().bans_changed();
+  }});
+}
+
+void LiveAccess::count_sessions() {
+  if (const auto tenants = state()->tenants; tenants->is_in_use()) {
+    count_sessions(tenants);
+  }
+}
+
+void LiveAccess::count_sessions(const std::shared_ptr<const tenancy::Tenants>& tenants) {
+  needs_.shards.post([&census = needs_.logins.census(), tenants](auto& server) {
+    census.look(server.shards(), tenants);
+  });
 }
 
 // A user whom an operator removes is disconnected. A user who leaves the file is not.

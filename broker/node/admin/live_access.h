@@ -1,5 +1,6 @@
-// LiveAccess holds the users, rules and bans in force: the files of this node, with the records
-// that operators have stored in the cluster on top. It hands each change to those who apply it.
+// LiveAccess holds the users, rules, bans and tenants in force: the files of this node, with the
+// records that operators have stored in the cluster on top. It hands each change to those who apply
+// it.
 //
 // The node owns it. The I/O threads call `stored`, any thread `state`, the service thread the rest.
 #pragma once
@@ -30,11 +31,11 @@ class LiveAccess final : public front::OwnRecords {
     net::ServiceThread& service;
   };
   // The parts of the node begin with `files` alone.
-  LiveAccess(const config::Access& files, config::AccessConfig config, const Needs& needs);
+  LiveAccess(const config::Access& files, const config::Config& config, const Needs& needs);
 
   // Applies the records that the store had. The owner calls it before any thread starts.
   void connect(std::vector<net::IoMailbox*> fronts);
-  void set_files(const config::Access& files, const config::AccessConfig& config);
+  void set_files(const config::Access& files, const config::Config& config);
   void stored(std::string_view key, std::string_view value) override;
   [[nodiscard]] std::shared_ptr<const admin::AccessState> state() const;
   // Calls `then` on the service thread when all records that the shard server has sent to the
@@ -48,6 +49,8 @@ class LiveAccess final : public front::OwnRecords {
   // Makes HTTP and CoAP log in again for their next requests.
   void forget_gateway_logins();
   void set_rates(const std::shared_ptr<const front::RatePlan>& rates);
+  // Brings the sessions of tenants into their accounts. The owner calls it once a second.
+  void count_sessions();
 
  private:
   // New rules make fronts and shards check every subscription, and new bans every connection. So
@@ -61,6 +64,10 @@ class LiveAccess final : public front::OwnRecords {
   void apply(Changes changes);
   void apply_users(const admin::AccessState& before, const admin::AccessState& now,
                    const PackedMap& names);
+  // `keys` are those of the records that have changed.
+  void apply_tenants(const admin::AccessState& before, admin::AccessState& now,
+                     const PackedMap& keys);
+  void count_sessions(const std::shared_ptr<const tenancy::Tenants>& tenants);
   [[nodiscard]] std::shared_ptr<const access::Policy> with_rules(
       const access::Policy& policy, const std::vector<access::StoredRule>& rules);
   void warn_of(const access::Policy& policy);
@@ -71,6 +78,7 @@ class LiveAccess final : public front::OwnRecords {
   const Needs needs_;
   std::vector<net::IoMailbox*> fronts_;
   config::AccessConfig config_;
+  tenancy::Options tenant_options_;
   admin::AccessState files_;  // It has no records.
   std::shared_ptr<const access::Authenticators> of_file_ = needs_.logins.authenticators();
   bool is_incomplete_ = false;
@@ -83,7 +91,8 @@ class LiveAccess final : public front::OwnRecords {
   // These users have changed in a way that may concern sessions or connections. A new hash does so
   // only if the name has left the file before (shard_server::Namesakes).
   PackedMap changed_users_;
-  PackedMap changed_rules_;  // The keys are those of their records.
+  PackedMap changed_rules_;    // The keys are those of their records.
+  PackedMap changed_tenants_;  // So are these.
   bool has_file_lost_users_ = false;
   bool is_posted_ = true;  // `apply` will run, so a further record need not ask for it.
   std::shared_ptr<const admin::AccessState> state_;

@@ -29,6 +29,7 @@ std::string rate_line(const front::RateRule& rule) {
   add("user", rule.selector.user);
   add("client_id", rule.selector.client_id);
   add("role", rule.selector.role);
+  add("tenant", rule.selector.tenant);
   add("address", rule.address);
   add("per", choice_word(rule.per));
   add("messages_per_second", rule.messages.per_second);

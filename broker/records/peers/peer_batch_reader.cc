@@ -366,7 +366,7 @@ class PeerBatchReader {
       case pb::Told::kOpenRefused:
         return OpenRefused{Attachment(from.open_refused().attachment()),
                            ConnectionNumber(from.open_refused().connection()),
-                           reason(from.open_refused().reason(), OpenRefusal::kTakenOver)};
+                           reason(from.open_refused().reason(), OpenRefusal::kTenantFull)};
       case pb::Told::kFence:
         return Fence{owner(from.fence().former()), owner(from.fence().by())};
       case pb::Told::kQos2Received:

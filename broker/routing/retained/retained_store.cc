@@ -112,8 +112,14 @@ struct RetainedStore::State {
   Cached& cache_of(std::size_t payload_bytes) {
     return payload_bytes <= kSmallBytesMax ? small : large;
   }
+  void tell(const Kept& kept, std::int64_t sign) const {
+    if (watcher != nullptr) {
+      watcher->changed(kept->topic().text(), sign * static_cast<std::int64_t>(kept.bytes()));
+    }
+  }
   void count(const Kept& kept, bool is_on_disk) {
     bytes += kept.bytes();
+    tell(kept, 1);
     stubbed_bytes += kept.stubbed_size;
     if (is_on_disk && kept->payload().size() >= kStubbedBytesMin) {
       cache_of(kept->payload().size()).add(kept);
@@ -121,6 +127,7 @@ struct RetainedStore::State {
   }
   void uncount(const Kept& kept) {
     bytes -= kept.bytes();
+    tell(kept, -1);
     stubbed_bytes -= kept.stubbed_size;
     if (kept.is_cached()) {
       cache_of(kept->payload().size()).remove(kept);
@@ -174,6 +181,7 @@ struct RetainedStore::State {
   }
 
   RetainedLimits limits;
+  RetainedWatcher* watcher = nullptr;
   std::map<TenantId, Messages> tenants;
   std::size_t size = 0;
   std::size_t bytes = 0;
@@ -254,6 +262,19 @@ bool RetainedStore::is_full_for(TenantId tenant, mqtt::TopicName topic, std::siz
   const State& s = *state_;
   return s.is_full_for(bytes, 0) && s.is_full_for(bytes, bytes_of(tenant, topic));
 }
+
+std::size_t RetainedStore::bytes_below(TenantId tenant, std::string_view prefix) const {
+  std::size_t sum = 0;
+  if (const auto its = state_->tenants.find(tenant); its != state_->tenants.end()) {
+    for (auto one = its->second.lower_bound(prefix);
+         one != its->second.end() && ByTopic::text(*one).starts_with(prefix); ++one) {
+      sum += one->bytes();
+    }
+  }
+  return sum;
+}
+
+void RetainedStore::watch(RetainedWatcher* watcher) { state_->watcher = watcher; }
 
 RetainedLimits RetainedStore::left() const {
   const State& s = *state_;

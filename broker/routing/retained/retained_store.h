@@ -14,6 +14,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/ids.h"
@@ -61,6 +62,13 @@ struct LevelsRead {
   std::size_t count_max = 1;
 };
 
+// It hears by how many bytes each change of a topic makes the store grow.
+class RetainedWatcher {
+ public:
+  virtual ~RetainedWatcher() = default;
+  virtual void changed(std::string_view topic, std::int64_t bytes) = 0;
+};
+
 class RetainedStore {
  public:
   explicit RetainedStore(const RetainedLimits& limits);
@@ -95,6 +103,10 @@ class RetainedStore {
   [[nodiscard]] RetainedLimits left() const;
   // Returns the size of the topic's message, which may have expired; 0 if the topic has none.
   [[nodiscard]] std::size_t bytes_of(TenantId tenant, mqtt::TopicName topic) const;
+  // Returns the sum of those sizes over the topics that begin with a prefix, which ends in a slash.
+  [[nodiscard]] std::size_t bytes_below(TenantId tenant, std::string_view prefix) const;
+  // `watcher` may be null.
+  void watch(RetainedWatcher* watcher);
   // Returns whether the topic has a message, which may have expired.
   [[nodiscard]] bool contains(TenantId tenant, mqtt::TopicName topic) const;
 

@@ -226,6 +226,7 @@ void Shard::connect(DurableSession& session, const records::Open& open) {
   sessions_.attach(session, open.attachment);
   session.row.connection = open.connection;
   session.row.expiry_interval_seconds = open.expiry_interval_seconds;
+  sessions_.of_tenants().count(session.row, session.counts_for_tenant);
   expiry_seconds_max_ = std::max(expiry_seconds_max_, open.expiry_interval_seconds);
   set_queue(session, open, sessions_, *entry_.effects);
   session.awaits_wills = wills_.has_any_of(open.tenant, open.client_id);

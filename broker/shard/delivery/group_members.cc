@@ -160,7 +160,7 @@ void Groups::hear(const MessageRecord& message) {
 
 void Groups::hear_of_member(const MessageRecord& message, MemberReport news) {
   DurableSession& group = group_session(message.tenant, message.target->group);
-  Members& members = Sessions::members_of(group);
+  Members& members = members_of(group);
   const bool was_empty = members.empty();
   if (!needs_.entry.is_level_4) {
     // The last report sets the limits, and no row has those of its member.

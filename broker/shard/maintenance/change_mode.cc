@@ -99,8 +99,7 @@ records::Entry first_entry(Shard& shard, const ModeChange& change, GroupSet& wan
       const records::GroupId id(session::hash_of(change.placement_key, session.row.tenant, filter));
       options.group.reset();
       // The rules are checked when the client connects.
-      options.is_barred =
-          change.to_cluster && session.row.client_id.starts_with(mqtt::kAmqpKeeperPrefix);
+      options.is_barred = change.to_cluster && mqtt::is_of_keeper(session.row.client_id);
       if (change.to_cluster) {
         options.group = {id, records::shard_of(id, change.shard_count), change.strategy};
       }

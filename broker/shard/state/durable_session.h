@@ -78,6 +78,7 @@ struct DurableSession {
   records::QueueSequence counted_before;
   // True while wills of the connected client are due or in transit (state/wills.h).
   bool awaits_wills = false;
+  bool counts_for_tenant = false;  // See TenantSessions::count.
   bool stored = false;
   bool dirty = false;
 

@@ -146,7 +146,7 @@ void Sessions::load_their_rows() {
        });
 }
 
-Members& Sessions::members_of(DurableSession& group) {
+Members& members_of(DurableSession& group) {
   if (group.members == nullptr) {
     group.members = std::make_unique<Members>();
   }

@@ -202,6 +202,7 @@ DurableSession& Sessions::add(std::unique_ptr<DurableSession> session) {
   if (session->connected()) {
     by_owner_.emplace(session->row.attachment, session->number);
   }
+  of_tenants_.count(session->row, session->counts_for_tenant);
   return *by_number_.emplace(session->number, std::move(session)).first->second;
 }
 
@@ -268,6 +269,7 @@ void Sessions::end(DurableSession& session) {
   }
   attach(session, {});
   session.row.ended = true;
+  of_tenants_.count(session.row, session.counts_for_tenant);
   std::erase(connectors_, &session);
   session.row.formers.clear();
   session.row.will.reset();

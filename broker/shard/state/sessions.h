@@ -15,8 +15,9 @@
 #include "broker/mqtt/text/topic.h"
 #include "broker/session/session_key.h"
 #include "broker/shard/state/bodies.h"
+#include "broker/shard/state/counts/held_grants.h"
+#include "broker/shard/state/counts/tenant_sessions.h"
 #include "broker/shard/state/durable_session.h"
-#include "broker/shard/state/held_grants.h"
 
 namespace godwit::shard {
 
@@ -45,6 +46,8 @@ struct Queued {
   std::vector<std::uint32_t> bounds;
 };
 
+// Returns the members of a shared group in a cluster. `group` is the group's session.
+[[nodiscard]] Members& members_of(DurableSession& group);
 // Writes the rows of the members that have changed, if this is the session of a group.
 void write_members(DurableSession& group, const records::Keys& keys, StateWriter& writer);
 
@@ -104,8 +107,6 @@ class Sessions {
     return !(of_letters ? ended_with_letters_ : ended_).empty();
   }
 
-  // Returns the members of a shared group in a cluster. `group` is the group's session.
-  [[nodiscard]] static Members& members_of(DurableSession& group);
   // Returns the session for the messages that the group sets aside, and creates it if necessary.
   [[nodiscard]] DurableSession& aside_of(DurableSession& group);
 
@@ -121,6 +122,7 @@ class Sessions {
   // Returns the sessions of connectors that have not ended, in no order.
   [[nodiscard]] const std::vector<DurableSession*>& connectors() const { return connectors_; }
   [[nodiscard]] Queued& queued() { return queued_; }
+  [[nodiscard]] TenantSessions& of_tenants() { return of_tenants_; }
   [[nodiscard]] HeldGrants& grants() { return grants_; }
   // Counts the subscriptions of all sessions, without shared subscriptions.
   [[nodiscard]] std::size_t subscription_count() const { return index_.size(); }
@@ -162,6 +164,7 @@ class Sessions {
   StateWriter& writer_;
   Queued queued_;
   HeldGrants grants_;
+  TenantSessions of_tenants_;
   records::SessionNumber last_;
   std::unordered_map<records::SessionNumber, std::unique_ptr<DurableSession>> by_number_;
   const HashKey hash_key_;

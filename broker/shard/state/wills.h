@@ -17,7 +17,7 @@
 #include "broker/records/rows/keys.h"
 #include "broker/records/rows/row.h"
 #include "broker/shard/effects.h"
-#include "broker/shard/state/held_grants.h"
+#include "broker/shard/state/counts/held_grants.h"
 #include "broker/shard/store/payload_uses.h"
 #include "broker/shard/store/state_reader.h"
 #include "broker/shard/store/state_writer.h"

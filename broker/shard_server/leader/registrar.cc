@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/mqtt/text/tenant_names.h"
 #include "broker/records/group_list.h"
 #include "broker/shard_server/common/mutant.h"
 
@@ -60,9 +61,18 @@ std::optional<records::SessionEvent> Registrar::answer_of(const Open& open,
                              .client_hash = open.client_hash};
     }
   }
-  if (!rules_.has_room && open.expiry_interval_seconds != 0 && !records::group_of(open.client_id) &&
-      (there == nullptr || there->row.expiry_interval_seconds == 0)) {
+  if (open.expiry_interval_seconds == 0 ||
+      (there != nullptr && there->row.expiry_interval_seconds != 0)) {
+    return std::nullopt;  // The Open makes no new persistent session.
+  }
+  if (!rules_.has_room && !records::group_of(open.client_id)) {
     return records::OpenRefused{open.attachment, open.connection, OpenRefusal::kNoRoom};
+  }
+  // An Open that is on its way to the log has been counted.
+  if (const std::string_view tenant = mqtt::tenant_of(open.client_id);
+      !tenant.empty() && rules_.logins != nullptr && !opening_.contains(open.client_hash) &&
+      !rules_.logins->admit_session(tenant)) {
+    return records::OpenRefused{open.attachment, open.connection, OpenRefusal::kTenantFull};
   }
   return std::nullopt;
 }

@@ -113,6 +113,8 @@ SENSIBLE = {
     "connector.url": "mqtts://127.0.0.1:1",
     "connector.out": "a",
     "stamp.filter": "a",
+    "tenant.name": "acme",
+    "tenant.user": "acme",
     "group.subscription": "$share/g/a",
     "authenticator.name": "fleet",
     "authenticator.jwks_url": "https://127.0.0.1:1",
@@ -274,6 +276,7 @@ CONFIG = "sys_interval_seconds = 1\n[storage]\nballast_bytes = 4096\nshards = 4\
 CONFIG += '[listener.coap]\nbind = "127.0.0.1:0"\n[listener.amqp]\nbind = "127.0.0.1:0"\n'
 CONFIG += '[[connector]]\nname = "far"\nurl = "mqtt://127.0.0.1:{port}"\nout = ["far"]\n'
 CONFIG += '[[authenticator]]\nname = "far"\nkind = "http"\nurl = "http://127.0.0.1:{port}"\n'
+CONFIG += '[[tenant]]\nname = "acme"\nuser = "acme"\n'
 
 
 def metrics_of_all(cluster):

@@ -7,6 +7,7 @@ import unittest
 
 from connectors.harness import connector
 from identity.harness import listener
+from kit import coap
 from kit import mqtt_packets as mqtt
 from kit.administration import Problem
 from kit.broker import run, table
@@ -14,7 +15,7 @@ from kit.http_door import payloads_of
 from kit.members import KEPT
 from kit.metrics_page import LABEL, SAMPLE
 from kit.reserved_ports import HOST
-from tenant_nodes import BANNED, LOGINS, NOT_AUTHORIZED, QUOTA_EXCEEDED, TENANT, THREADS, WITH_EDGE, TenantTest, stored_id, tenant
+from tenant_nodes import BANNED, LOGINS, NOT_AUTHORIZED, QUOTA_EXCEEDED, TENANT, THREADS, WITH_EDGE, TenantTest, stored_id, tenant, token_of
 
 FEATURES = (listener("http") + table("delayed", messages_max=100_000)
             + connector("log", "history", out=["tenants/+/log/#"], parts=2))
@@ -219,6 +220,15 @@ class OneNode(Steering, DataTest):
         self.assertEqual((done.returncode, self.admin.items("/tenants", search="brief"), self.answer("brief")), (0, [], NOT_AUTHORIZED))
         self.assertIn("backups", done.stdout)
 
+    def test_a_removal_that_another_has_finished_spares_the_next_tenant_of_the_name(self):
+        self.store("again")
+        self.remove("again")
+        self.store("again")
+        self.absent("again", "device", "t")
+        cursor = "e30~"  # This is the cursor of a removal that has erased nothing yet.
+        self.assertEqual(self.admin.problem("DELETE", TENANT, name="again", cursor=cursor).status, 410)
+        self.resumed("again", "device")
+
     def test_a_tenant_of_a_file_keeps_its_data_until_it_is_removed(self):
         both = tenant("filed") + tenant("own", mount="tenants/elsewhere/")
         self.godwit.apply(both)
@@ -297,6 +307,39 @@ class OneNode(Steering, DataTest):
         godwit.start()
         self.expect_empty("large")
         self.expect_furnished("large2")
+
+
+class CoapDevices(TenantTest):
+    BASE = listener("coap")
+
+    def device(self, org):
+        """Returns a function that reads the topic `t` as the device `$coap/device`."""
+        device = self.enterContext(coap.Device(self.godwit.ports_of("coap")[0]))
+        login = device.upload(coap.POST, "/login?user=device", token_of(org).encode()).expect("2.04").payload.decode()
+        device.prove()
+        return lambda **options: device.insist(coap.GET, f"/ps/t?login={login}", **options).code
+
+    def retain(self, org, payload):
+        self.store(org)
+        self.assertEqual(self.client(org).publish("t", payload, qos=1, retain=True), 0)
+
+    def test_a_ban_refuses_the_reads_of_one_tenants_device(self):
+        for org in ("banned", "spared"):
+            self.retain(org, b"value")
+        reads = [self.device(org) for org in ("banned", "spared")]
+        for banned, codes in ((stored_id("banned", "$coap/device"), ["4.03", "2.05"]), ("$coap/device", ["2.05", "2.05"])):
+            self.admin.call("PUT", "/bans/{kind}/{name}", kind="client", name=banned)
+            try:
+                self.assertEqual([read() for read in reads], codes, banned)
+            finally:
+                self.admin.call("DELETE", "/bans/{kind}/{name}", kind="client", name=banned)
+
+    def test_a_suspension_ends_a_download_in_blocks(self):
+        self.retain("blocks", b"x" * 4 * coap.BLOCK_BYTES)
+        read = self.device("blocks")
+        self.assertEqual([read(block2=coap.block(number)) for number in (0, 1)], ["2.05", "2.05"])
+        self.admin.call("POST", TENANT + "/suspend", name="blocks")
+        self.assertEqual(read(block2=coap.block(2)), "4.03")
 
 
 class Cluster(Steering, DataTest):

@@ -21,4 +21,5 @@ add_room_test(front LABELS pure
           ../routing/allocation_count.cc
           retained_writes_test.cc
           group_leaves_test.cc
-  MAY_USE testkit)
+          tenants_test.cc
+  MAY_USE tenancy testkit)

@@ -35,7 +35,7 @@ TEST(RatePlan, gives_the_first_table_whose_selectors_all_match) {
 
 TEST(RateLedger, loses_no_payment_of_another_thread) {
   RateLedger ledger;
-  const RateRule rule{.messages = {1, 1}};
+  const PublishRates rule{{1, 1}, {}};
   const auto pay = [&] {
     for (int round = 0; round < 2'000; ++round) {
       ledger.enter({7, 1}, 1, kLedgerStart)->pay(rule, 1, kLedgerStart);

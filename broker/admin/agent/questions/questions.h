@@ -47,6 +47,14 @@ GODWIT_FIELDS(ShardFacts, shard, leader, term, applied, voters, sessions, queued
 GODWIT_FIELDS(ReloadFacts, applied, changed, need_restart, problems, still_in_force);
 GODWIT_FIELDS(LogLevelFacts, room, level);
 
+// A question and its answer each travel in one of these, with `body` as JSON.
+struct Envelope {
+  std::string name;     // This names the type of a question, or the kind of a problem.
+  std::string body;     // The answer to a question that has failed has its detail here.
+  unsigned status = 0;  // It is not 0 if the question has failed.
+};
+GODWIT_FIELDS(Envelope, name, body, status);
+
 struct Nothing {
   bool ok = true;
 };
@@ -154,8 +162,9 @@ struct Selection {
   std::string search;  // The client id contains this text.
   std::string user;
   std::string host;
+  std::string tenant = {};
 };
-GODWIT_FIELDS(Selection, search, user, host);
+GODWIT_FIELDS(Selection, search, user, host, tenant);
 
 struct ConnectionsReply {
   std::vector<session::ConnectionFacts> items;
@@ -191,8 +200,9 @@ struct BacklogsQuestion {
   using Reply = BacklogsReply;
   std::uint32_t limit = 0;
   bool of_connected = false;  // Only connected clients count, and their unsent bytes too.
+  std::string tenant = {};
 };
-GODWIT_FIELDS(BacklogsQuestion, limit, of_connected);
+GODWIT_FIELDS(BacklogsQuestion, limit, of_connected, tenant);
 
 // --- traces --------------------------------------------------------------------------------------
 

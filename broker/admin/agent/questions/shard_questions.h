@@ -225,8 +225,9 @@ struct GroupsQuestion {
   using Reply = std::vector<GroupFacts>;
   std::string after;
   std::uint32_t limit = 0;
+  std::string tenant = {};
 };
-GODWIT_FIELDS(GroupsQuestion, after, limit);
+GODWIT_FIELDS(GroupsQuestion, after, limit, tenant);
 
 struct WaitingQuestion {
   using Reply = std::vector<session::QueueFacts>;  // Each group has one.

@@ -92,6 +92,10 @@ Outcome<Done> set_rule(const Call& call) {
       !allowed && parsed->front().conditions.is_exact) {
     return fail(allowed.error());
   }
+  if (const auto allowed = call.require(membership::Feature::kTenants);
+      !allowed && parsed->front().who == access::Rule::Who::kTenant) {
+    return fail(allowed.error());
+  }
   const std::string doubt(access::doubt_about_rule(rule));
   const bool denies_users = std::ranges::any_of(*parsed, [](const access::Rule& one) {
     return !one.allow &&

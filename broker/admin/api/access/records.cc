@@ -11,12 +11,20 @@ namespace {
 constexpr std::size_t kStoredUsersMax = 2'000'000;
 constexpr std::size_t kStoredBansMax = 100'000;
 constexpr std::size_t kStoredRulesMax = 10'000;
+constexpr std::size_t kStoredTenantsMax = 100'000;
+constexpr std::size_t kFormerMountsMax = 1'000'000;
 // A node of version 0.2.0 copies all records at each change.
 constexpr std::size_t kReleasedRecordsMax = 10'000;
 
 std::size_t bound_of_records(std::string_view kind) {
   if (kind == kUserRecord) {
     return kStoredUsersMax;
+  }
+  if (kind == kTenantRecord || kind == kSuspensionRecord) {
+    return kStoredTenantsMax;
+  }
+  if (kind == kFormerRecord) {
+    return kFormerMountsMax;
   }
   return kind == kBanRecord ? kStoredBansMax : kStoredRulesMax;
 }
@@ -81,7 +89,8 @@ Done confirm_record(const Call& call, const Publication& record, Success success
 
 Outcome<Done> store_record(const Call& call, std::string_view kind, const std::string& name,
                            const std::optional<std::string>& text, Success success) {
-  if (call.flag("only_new")) {
+  // The name of a removed tenant counts as unused, and its route knows that.
+  if (call.flag("only_new") && kind != kTenantRecord) {
     if (auto unused = require_unused_name(call, kind, name); !unused) {
       return fail(std::move(unused.error()));
     }

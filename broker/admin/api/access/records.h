@@ -1,4 +1,4 @@
-// These functions store the records of users, rules and bans, within their bounds.
+// These functions store the records of users, rules, bans and tenants, within their bounds.
 #pragma once
 
 #include <optional>

@@ -32,7 +32,8 @@ GODWIT_FIELDS(DelayedCursor, due, shard, number);
 namespace {
 
 Outcome<Page<DelayedMessage>> list_delayed(const Call& call) {
-  const auto from = call.cursor_as<DelayedCursor>();
+  const auto filter = call.filter_in_tenant();
+  const auto from = filter ? call.cursor_as<DelayedCursor>() : fail(filter.error());
   if (!from) {
     return fail(from.error());
   }
@@ -41,10 +42,9 @@ Outcome<Page<DelayedMessage>> list_delayed(const Call& call) {
   std::map<DelayedCursor, DelayedFacts> first;
   DelayedCursor known_until{UINT64_MAX};  // A shard has left out the messages from here on.
   for (std::uint32_t shard = 0; shard < call.host().shape().shard_count; ++shard) {
-    auto reply = shards.ask(
-        shard, DelayedQuestion{from->due + (shard < from->shard ? 1 : 0),
-                               shard == from->shard ? from->number : 0, call.text("filter"), limit,
-                               call.number("payload_bytes")});
+    auto reply = shards.ask(shard, DelayedQuestion{from->due + (shard < from->shard ? 1 : 0),
+                                                   shard == from->shard ? from->number : 0, *filter,
+                                                   limit, call.number("payload_bytes")});
     if (!reply) {
       return fail(reply.error());
     }
@@ -121,6 +121,7 @@ std::vector<Route> delayed_routes() {
        .parameters = {{.name = "filter",
                        .type = Parameter::Type::kFilter,
                        .help = "Only the messages of these topics"},
+                      kTenantParameter,
                       kPayloadBytesParameter,
                       kLimitParameter,
                       kCursorParameter},

@@ -16,7 +16,7 @@ GODWIT_FIELDS(ListCursor, node, position);
 namespace {
 
 Selection selection_of(const Call& call) {
-  return {call.text("search"), call.text("user"), call.text("address")};
+  return {call.text("search"), call.text("user"), call.text("address"), call.text("tenant")};
 }
 
 Outcome<Page<session::ConnectionFacts>> list_clients(const Call& call) {
@@ -195,7 +195,7 @@ Outcome<Page<GroupFacts>> list_groups(const Call& call) {
     return fail(last.error());
   }
   // The map keeps only the groups of this page, and one more.
-  const GroupsQuestion question{*last, call.number("limit")};
+  const GroupsQuestion question{*last, call.number("limit"), call.text("tenant")};
   std::map<std::string, GroupFacts> groups;
   const auto add = [&](std::vector<GroupFacts>& some) {
     for (GroupFacts& one : some) {
@@ -229,7 +229,7 @@ Outcome<Page<GroupFacts>> list_groups(const Call& call) {
 
 template <bool OfConnected>
 Outcome<Page<BacklogFacts>> list_backlogs(const Call& call) {
-  const BacklogsQuestion question{call.number("limit"), OfConnected};
+  const BacklogsQuestion question{call.number("limit"), OfConnected, call.text("tenant")};
   Page<BacklogFacts> page;
   const auto add = [&](std::vector<BacklogFacts>& some) {
     std::ranges::move(some, std::back_inserter(page.items));
@@ -276,6 +276,7 @@ std::vector<Route> routes_that_list_clients() {
        .summary = "List the connected clients of all nodes",
        .parameters = {kSearchParameter,
                       kUserParameter,
+                      kTenantParameter,
                       {"address", Parameter::Type::kHost, "Only those from this IP address"},
                       kNodeParameter,
                       kLimitParameter,
@@ -289,6 +290,7 @@ std::vector<Route> routes_that_list_clients() {
        .summary = "List the stored sessions, also those of absent clients",
        .parameters = {kSearchParameter,
                       kUserParameter,
+                      kTenantParameter,
                       {.name = "state",
                        .type = Parameter::Type::kChoice,
                        .help = "Only those whose client is so",
@@ -304,7 +306,7 @@ std::vector<Route> routes_that_list_clients() {
        .path = "queues",
        .command = "queues list",
        .summary = "List the longest queues",
-       .parameters = {kRankedParameter},
+       .parameters = {kTenantParameter, kRankedParameter},
        .columns = "client_id connected messages bytes dropped",
        .handler = &kHandler<list_backlogs<false>>,
        .needs_storage = true},
@@ -312,7 +314,7 @@ std::vector<Route> routes_that_list_clients() {
        .path = "slow-subscribers",
        .command = "clients slow",
        .summary = "List the connected clients that are furthest behind",
-       .parameters = {kRankedParameter},
+       .parameters = {kTenantParameter, kRankedParameter},
        .columns = "client_id messages bytes unsent_bytes dropped",
        .handler = &kHandler<list_backlogs<true>>,
        .needs_storage = true},
@@ -330,6 +332,7 @@ std::vector<Route> list_routes() {
        .summary = "List the subscriptions of all clients",
        .parameters = {kSearchParameter,
                       kUserParameter,
+                      kTenantParameter,
                       {.name = "filter_search", .help = "Only filters that contain this text"},
                       {"topic", Parameter::Type::kTopic, "Only filters that match this topic"},
                       kLimitParameter,
@@ -353,7 +356,7 @@ std::vector<Route> list_routes() {
                  .path = "groups",
                  .command = "groups list",
                  .summary = "List the shared groups, and what waits for them",
-                 .parameters = {kLimitParameter, kCursorParameter},
+                 .parameters = {kTenantParameter, kLimitParameter, kCursorParameter},
                  .columns = "filter members connected waiting_messages waiting_bytes first_members",
                  .handler = &kHandler<list_groups>,
                  .needs_storage = true});

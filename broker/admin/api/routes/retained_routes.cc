@@ -111,11 +111,13 @@ std::optional<std::string> next_of(const RetainedCursor& at) {
 }
 
 Outcome<Page<session::MessageFacts>> list_retained(const Call& call) {
-  auto at = retained_cursor_of(call);
-  const std::string filter = call.has("filter") ? call.text("filter") : "#";
-  auto items =
-      at ? read_retained(call, {filter, call.number("limit"), call.number("payload_bytes")}, *at)
-         : fail(at.error());
+  const auto filter = call.filter_in_tenant();
+  auto at = filter ? retained_cursor_of(call) : fail(filter.error());
+  auto items = at ? read_retained(call,
+                                  {filter->empty() ? "#" : *filter, call.number("limit"),
+                                   call.number("payload_bytes")},
+                                  *at)
+                  : fail(at.error());
   if (!items) {
     return fail(items.error());
   }
@@ -276,6 +278,7 @@ std::vector<Route> retained_routes() {
        .command = "retained list",
        .summary = "List retained messages",
        .parameters = {{"filter", kFilter, "Only topics that match; else #"},
+                      kTenantParameter,
                       kPayloadBytesParameter,
                       kLimitParameter,
                       kCursorParameter},

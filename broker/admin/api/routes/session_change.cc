@@ -117,7 +117,8 @@ class SessionChange {
   }
 
   [[nodiscard]] bool clears_http_queue() const {
-    return act_ == Act::kClearQueue && client_id_.starts_with(front::kHttpClientPrefix);
+    return act_ == Act::kClearQueue &&
+           mqtt::own_client_id(client_id_).starts_with(front::kHttpClientPrefix);
   }
 
   // The mark leaves out the messages that have come since `first`.

@@ -33,4 +33,9 @@ struct Rate {
   }
 };
 
+struct PublishRates {
+  Rate messages;
+  Rate bytes;
+};
+
 }  // namespace godwit::front

@@ -29,18 +29,18 @@ void refund_to(std::atomic<Instant>& full_at, Duration time) {
 
 }  // namespace
 
-Instant RateAccount::due(const RateRule& rule, std::uint32_t bytes) const {
-  return std::max(rule.messages.due(messages_full_at_, 1), rule.bytes.due(bytes_full_at_, bytes));
+Instant RateAccount::due(const PublishRates& rates, std::uint32_t bytes) const {
+  return std::max(rates.messages.due(messages_full_at_, 1), rates.bytes.due(bytes_full_at_, bytes));
 }
 
-Instant RateAccount::pay(const RateRule& rule, std::uint32_t bytes, Instant now) {
-  return std::max(pay_into(messages_full_at_, rule.messages, 1, now),
-                  pay_into(bytes_full_at_, rule.bytes, bytes, now));
+Instant RateAccount::pay(const PublishRates& rates, std::uint32_t bytes, Instant now) {
+  return std::max(pay_into(messages_full_at_, rates.messages, 1, now),
+                  pay_into(bytes_full_at_, rates.bytes, bytes, now));
 }
 
-void RateAccount::refund(const RateRule& rule, std::uint32_t bytes) {
-  refund_to(messages_full_at_, rule.messages.time_of(1));
-  refund_to(bytes_full_at_, rule.bytes.time_of(bytes));
+void RateAccount::refund(const PublishRates& rates, std::uint32_t bytes) {
+  refund_to(messages_full_at_, rates.messages.time_of(1));
+  refund_to(bytes_full_at_, rates.bytes.time_of(bytes));
 }
 
 RateAccount* RateLedger::enter(const Holder& holder, std::uint32_t clients_max, Instant now) {

@@ -21,11 +21,11 @@ namespace godwit::front {
 class RateAccount {
  public:
   // Returns when a message of this size would be within the rates.
-  [[nodiscard]] Instant due(const RateRule& rule, std::uint32_t bytes) const;
+  [[nodiscard]] Instant due(const PublishRates& rates, std::uint32_t bytes) const;
   // Pays for a message at once, and returns when it may pass. So clients pass in order.
-  Instant pay(const RateRule& rule, std::uint32_t bytes, Instant now);
+  Instant pay(const PublishRates& rates, std::uint32_t bytes, Instant now);
   // Undoes the payment for a message that has not passed.
-  void refund(const RateRule& rule, std::uint32_t bytes);
+  void refund(const PublishRates& rates, std::uint32_t bytes);
 
  private:
   friend class RateLedger;

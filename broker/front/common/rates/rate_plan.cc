@@ -31,7 +31,7 @@ std::uint64_t fingerprint_of(const RateRule& rule) {
                            rule.bytes.per_second, rule.connects.per_second};
   const Selector& its = rule.selector;
   return hash_of_texts({}, siphash({}, std::as_bytes(std::span(numbers))),
-                       {its.user, its.client_id, its.role, its.listener, rule.address});
+                       {its.user, its.client_id, its.role, its.listener, rule.address, its.tenant});
 }
 
 bool table_selects(const RatePlan::Table& table, const Candidate& who) {
@@ -51,14 +51,17 @@ bool table_selects(const RatePlan::Table& table, const Candidate& who) {
 std::uint64_t RatePlan::Table::account_of(const Candidate& who, bool is_of_gateway,
                                           const HashKey& key) const {
   const std::string_view user = who.principal.user_name.view();
+  const std::string_view tenant = mqtt::tenant_of(who.client_id);
   switch (rule.per) {
     case RateScope::kClient:
-      return is_of_gateway ? hash_of_texts(key, fingerprint, {user, {}, site_of(who.host)})
+      return is_of_gateway ? hash_of_texts(key, fingerprint, {user, tenant, site_of(who.host)})
                            : hash_of_texts(key, fingerprint, {user, who.client_id});
     case RateScope::kUser:
-      return hash_of_texts(key, fingerprint, {user});
+      return hash_of_texts(key, fingerprint, {user, tenant});
     case RateScope::kAddress:
       return hash_of_texts(key, fingerprint, {site_of(who.host)});
+    case RateScope::kTenant:
+      return hash_of_texts(key, fingerprint, {tenant});
     case RateScope::kAll:
       break;
   }

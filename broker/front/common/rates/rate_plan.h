@@ -17,7 +17,7 @@
 namespace godwit::front {
 
 // Says which of the clients of a table share its limits.
-enum class RateScope : std::uint8_t { kClient, kUser, kAddress, kAll };
+enum class RateScope : std::uint8_t { kClient, kUser, kAddress, kAll, kTenant };
 
 // A limit of 0 sets none.
 struct RateRule {
@@ -30,6 +30,7 @@ struct RateRule {
   std::uint32_t connections_max = 0;
   std::uint32_t subscriptions_max = 0;  // This limit is for each session.
 
+  [[nodiscard]] PublishRates publish_rates() const { return {messages, bytes}; }
   [[nodiscard]] bool limits_publishes() const { return messages.is_set() || bytes.is_set(); }
   [[nodiscard]] bool limits_clients() const {
     return limits_publishes() || connections_max != 0 || subscriptions_max != 0;

@@ -23,24 +23,21 @@ struct Selector {
   std::string client_id = {};
   std::string role = {};
   std::string listener = {};
+  std::string tenant = {};  // This one may be a prefix too.
 
   [[nodiscard]] bool matches(const Candidate& who) const {
     const access::Grant& grant = who.principal.grant;
     const std::string_view name = who.principal.user_name.view();
-    return fits(name, user) &&
-           (fits(who.client_id, client_id) ||
-            (who.principal.binds_client_id() && fits(name, client_id))) &&
+    const mqtt::TenantClient client = mqtt::split_client_id(who.client_id);
+    return access::fits_pattern(name, user) && access::fits_pattern(client.tenant, tenant) &&
+           (access::fits_pattern(client.id, client_id) ||
+            access::fits_pattern(who.client_id, client_id) ||
+            (who.principal.binds_client_id() && access::fits_pattern(name, client_id))) &&
            (role.empty() || (!grant.empty() && grant->has_role(role))) &&
            (listener.empty() || listener == who.listener);
   }
   [[nodiscard]] bool needs_login() const {
-    return !user.empty() || !client_id.empty() || !role.empty();
-  }
-  [[nodiscard]] static bool fits(std::string_view name, std::string_view pattern) {
-    if (pattern.ends_with('*')) {
-      return !name.empty() && name.starts_with(pattern.substr(0, pattern.size() - 1));
-    }
-    return pattern.empty() || name == pattern;
+    return !user.empty() || !client_id.empty() || !role.empty() || !tenant.empty();
   }
 };
 

@@ -9,6 +9,7 @@
 #include "base/random.h"
 #include "broker/front/shards/held_leases.h"
 #include "broker/front/shards/shard_link.h"
+#include "broker/mqtt/text/tenant_names.h"
 
 namespace godwit::front {
 
@@ -17,11 +18,16 @@ class AssignedIds {
   AssignedIds(const FrontSettings& settings, const HeldLeases& leases, Random& random)
       : settings_(settings), leases_(leases), random_(random) {}
 
-  void assign(session::SessionKey& key, Instant now) {
+  // `key` gets the client's own id.
+  void assign(session::SessionKey& key, Instant now, std::string_view tenant = {}) {
     constexpr int kDrawsMax = 64;
     for (int draws = 0; draws < kDrawsMax; ++draws) {
       key.client_id = draw();
-      const auto shard = client_hash(key, settings_) % settings_.shards.count;
+      session::SessionKey stored = key;
+      if (!tenant.empty()) {
+        stored.client_id = mqtt::stored_client_id({tenant, key.client_id.view()});
+      }
+      const auto shard = client_hash(stored, settings_) % settings_.shards.count;
       if (leases_.is_fresh(ShardId(static_cast<std::uint16_t>(shard)), now)) {
         return;
       }

@@ -3,14 +3,10 @@
 #include <string>
 
 namespace godwit::front {
-namespace {
 
-// MQTT 3 has no code for a limit. Its clients hear that the server is unavailable, and try again.
 mqtt::ReasonCode code_of_limit(const Connection& connection, mqtt::ReasonCode reason) {
   return mqtt::is_v5(connection.version) ? reason : mqtt::ReasonCode::kServerBusy;
 }
-
-}  // namespace
 
 std::optional<RateGate::Refusal> RateGate::before_login(const Connection& connection,
                                                         Instant now) const {
@@ -37,7 +33,7 @@ std::optional<RateGate::Refusal> RateGate::before_login(const Connection& connec
 std::optional<RateGate::Refusal> RateGate::after_login(Connection& connection,
                                                        const PendingConnect& connect,
                                                        Instant now) const {
-  if (needs_.settings.rates == nullptr) {
+  if (needs_.settings.rates == nullptr && !connection.is_mounted) {
     return std::nullopt;
   }
   if (is_banned(connection, connect, now)) {

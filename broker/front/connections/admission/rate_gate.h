@@ -11,6 +11,9 @@
 
 namespace godwit::front {
 
+// MQTT 3 has no code for a limit. Its clients hear that the server is unavailable, and try again.
+[[nodiscard]] mqtt::ReasonCode code_of_limit(const Connection& connection, mqtt::ReasonCode reason);
+
 class RateGate {
  public:
   struct Needs {

@@ -4,22 +4,9 @@
 #include <string>
 #include <utility>
 
+#include "broker/front/connections/admission/tenant_gate.h"
+
 namespace godwit::front {
-namespace {
-
-// Returns null unless the client has logged in.
-const access::Principal* principal_of(const Connection& connection) {
-  if (const SessionSlot* slot = connection.slot()) {
-    return &slot->session.principal;
-  }
-  if (const auto* waiting = std::get_if<AwaitShard>(&connection.state)) {
-    return &waiting->connect->principal;
-  }
-  const auto* asking = std::get_if<AwaitOpen>(&connection.state);
-  return asking != nullptr ? &asking->connect->principal : nullptr;
-}
-
-}  // namespace
 
 Steering::Effect Steering::carry_out(const Order& order) {
   SessionSlot* slot = needs_.sessions.find(
@@ -101,6 +88,25 @@ void Steering::expel(ConnectionIndex index, std::string_view explanation) {
                               connection.is_local ? mqtt::ReasonCode::kNotAuthorized
                                                   : mqtt::ReasonCode::kAdministrativeAction,
                               explanation);
+}
+
+void Steering::set_tenants(std::shared_ptr<const tenancy::Tenants> tenants,
+                           std::span<const std::string> changed) {
+  const auto find = [](const auto& all, const std::string& name) {
+    return all == nullptr ? nullptr : all->find(name);
+  };
+  for (const std::string& name : changed) {
+    tallies_.change(find(needs_.settings.tenants, name), find(tenants, name));
+  }
+  needs_.settings.tenants = std::move(tenants);
+  needs_.connections.for_each([&](Connection& connection) {
+    const access::Principal* principal = principal_of(connection);
+    if (const auto left = principal != nullptr
+                              ? review_tenant(connection, *principal, needs_.settings)
+                              : std::nullopt) {
+      expel(connection.id.index, left->explanation);
+    }
+  });
 }
 
 bool Steering::serves(std::string_view user) const {

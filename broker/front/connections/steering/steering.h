@@ -6,6 +6,8 @@
 
 #include <cstdint>
 #include <memory>
+#include <span>
+#include <string>
 #include <string_view>
 
 #include "broker/front/connections/lifecycle.h"
@@ -28,7 +30,7 @@ class Steering {
     const Instant& now;
     ClientEvents& events;
   };
-  explicit Steering(const Needs& needs) : needs_(needs) {}
+  Steering(const Needs& needs, RetainedHome& home) : needs_(needs), tallies_(home.make_tallies()) {}
 
   // ShardLink describes these two.
   [[nodiscard]] std::uint64_t catch_up() { return needs_.link.catch_up(); }
@@ -59,6 +61,10 @@ class Steering {
   // Disconnects the clients that `who` names and drops their wills, without keeping them out.
   void expel(const access::Bans& who, std::string_view explanation);
   void expel(ConnectionIndex index, std::string_view explanation);
+  // Replaces the tenants, which may be null, and expels the clients that no longer belong where
+  // they are. `changed` has the names of those that differ. New rates apply in this turn.
+  void set_tenants(std::shared_ptr<const tenancy::Tenants> tenants,
+                   std::span<const std::string> changed);
   // Says whether a connection has logged in with the password of this user.
   [[nodiscard]] bool serves(std::string_view user) const;
   // Keeps these certificates from logging in. The caller ends the connections that have one.
@@ -83,6 +89,7 @@ class Steering {
   [[nodiscard]] Effect unsubscribe(SessionSlot& slot, mqtt::TopicFilter filter);
 
   Needs needs_;
+  RetainedTallies tallies_;
 };
 
 }  // namespace godwit::front

@@ -18,7 +18,7 @@ std::uint64_t SharedSubscriptions::group_of(TenantId tenant, mqtt::TopicFilter f
 }
 
 bool SharedSubscriptions::is_keeper(const SessionSlot& slot) {
-  return slot.session.key.client_id.view().starts_with(mqtt::kAmqpKeeperPrefix);
+  return mqtt::is_of_keeper(slot.session.key.client_id.view());
 }
 
 std::uint16_t SharedSubscriptions::join(SessionSlot& slot, mqtt::TopicFilter filter, bool keeps) {

@@ -52,7 +52,9 @@ bool HistoryReaders::may_read(const SessionSlot& slot,
   const auto history = mqtt::TopicName::from_checked(what.prefix.substr(0, what.prefix.rfind('/')));
   const auto filter = mqtt::TopicFilter::from_checked(what.filter);
   access::FilterBudget budget;
-  return needs_.policy.authorize(subject, access::Action::kSubscribe, history) &&
+  const Connection& connection = *slot.connection;
+  return (!connection.is_mounted || connection.membership().mount().contains(what.filter)) &&
+         needs_.policy.authorize(subject, access::Action::kSubscribe, history) &&
          needs_.policy.authorize_filter(subject, filter, budget) != access::FilterAccess::kNone &&
          needs_.policy.admits(subject, filter, mqtt::Qos::kAtMostOnce, budget);
 }
@@ -260,6 +262,12 @@ void HistoryReaders::send_messages(SessionSlot& slot, Reader& reader, HistoryCur
                                    std::string_view prefix) {
   const HistoryCursor::MaySee may_see = may_see_of(slot);
   while (const auto message = has_room(*slot.connection) ? cursor.next(may_see) : std::nullopt) {
+    // The message may be of an earlier tenant with this mount.
+    if (slot.connection->is_mounted &&
+        records::to_milliseconds(message->time) <=
+            needs_.settings.tenants->hidden_until(message->record.topic.text())) {
+      continue;
+    }
     topic_.assign(prefix).append("/").append(message->record.topic.text());
     const ByteView own = message->record.properties.raw();
     properties_.assign(own.begin(), own.end());

@@ -146,6 +146,11 @@ mqtt::ReasonCode SubscribeFlow::subscribe_one(SessionSlot& slot, const mqtt::Fil
   if (is_shared && !needs_.settings.offers.shared_subscriptions) {
     return ReasonCode::kSharedSubscriptionsNotSupported;
   }
+  if (slot.connection->is_mounted &&
+      !slot.connection->membership().mount().contains(request.filter.pattern())) {
+    needs_.probe.denied(DeniedAction::kSubscribe);
+    return ReasonCode::kNotAuthorized;
+  }
   const auto allowed =
       needs_.policy.authorize_filter(slot.session.subject(), request.filter, subscribed.budget);
   const bool is_too_wide =

@@ -6,6 +6,25 @@
 
 namespace godwit::coap {
 
+namespace {
+
+bool is_id_banned(const Context& context, std::string_view id) {
+  const auto& bans = context.front.settings().bans;
+  return bans != nullptr && !id.empty() && bans->find({id, {}, {}}, context.now());
+}
+
+}  // namespace
+
+bool DeviceClient::is_device_banned() const {
+  const front::Connection& connection = gateway_port().at(index());
+  if (!connection.is_mounted || device_id_.empty()) {
+    return is_id_banned(*context_, device_id_);
+  }
+  return is_id_banned(
+      *context_,
+      mqtt::stored_client_id({connection.membership().tenant().definition.name, device_id_}));
+}
+
 void DeviceClient::failed(mqtt::ReasonCode reason, std::string_view text) {
   end(reason == mqtt::ReasonCode::kNotAuthorized && !text.empty()
           ? Problem{Problem::kForbidden, fmt::format("Access has ended: {}.", text)}
@@ -13,7 +32,9 @@ void DeviceClient::failed(mqtt::ReasonCode reason, std::string_view text) {
 }
 
 void DeviceClient::subscribe_or_end(const std::string& filter, mqtt::SubscriptionOptions options) {
-  if (const auto asked = subscribe({&filter, 1}, options); !asked) {
+  if (is_device_banned()) {
+    end(problem_of(mqtt::ReasonCode::kBanned));
+  } else if (const auto asked = subscribe({&filter, 1}, options); !asked) {
     end(problem_of(asked.error()));
   }
 }
@@ -35,7 +56,8 @@ std::string Login::observation_id(std::string_view topic) const {
 
 gateway::LocalClient* Login::log_in(client::ClientSettings settings, bool is_quiet,
                                     const gateway::LocalClients::Make& make_client) const {
-  if (is_device_banned(*context_, device_id_)) {
+  // With tenants, only the login says whose device this is.
+  if (context_->front.settings().tenants == nullptr && is_id_banned(*context_, device_id_)) {
     ticket_.refuse(problem_of(mqtt::ReasonCode::kBanned));
     return nullptr;
   }
@@ -59,14 +81,10 @@ gateway::LocalClient* Login::log_in(client::ClientSettings settings, bool is_qui
   const auto made = context_->clients.log_in(caller, std::move(settings), make_client);
   if (!made) {
     ticket_.refuse(problem_of(made.error()));
+    return nullptr;
   }
-  return made.value_or(nullptr);
-}
-
-bool is_device_banned(const Context& context, std::string_view client_id) {
-  const auto& bans = context.front.settings().bans;
-  return bans != nullptr && !client_id.empty() &&
-         bans->find({client_id.substr(0, client_id.find(':')), {}, {}}, context.now());
+  static_cast<DeviceClient*>(*made)->set_device_id(device_id_);
+  return *made;
 }
 
 }  // namespace godwit::coap

@@ -19,17 +19,22 @@ class DeviceClient : public gateway::LocalClient {
   }
   ~DeviceClient() override { --context_->client_count; }
 
+  void set_device_id(std::string id) { device_id_ = std::move(id); }
+
  protected:
   // Disconnects, and refuses all requests.
   virtual void end(const Problem& problem) = 0;
   void failed(mqtt::ReasonCode reason, std::string_view text) final;
   void subscribe_or_end(const std::string& filter, mqtt::SubscriptionOptions options);
 
+  // A ban on the id of a device also applies to its reads and observations, which have other ids.
+  [[nodiscard]] bool is_device_banned() const;
   [[nodiscard]] Context& context() const { return *context_; }
   [[nodiscard]] const std::shared_ptr<Context>& shared_context() const { return context_; }
 
  private:
   const std::shared_ptr<Context> context_;
+  std::string device_id_;
 };
 
 class Login {
@@ -63,8 +68,5 @@ class Login {
   const gateway::DatagramPeerFacts facts_;
   std::string device_id_;
 };
-
-// A ban on the id of a device also applies to its reads and observations, which have other ids.
-[[nodiscard]] bool is_device_banned(const Context& context, std::string_view client_id);
 
 }  // namespace godwit::coap

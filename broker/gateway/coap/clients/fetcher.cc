@@ -141,7 +141,7 @@ bool Fetcher::settle() {
 }
 
 void Fetcher::answer() {
-  if (is_device_banned(context(), protocol().client_id())) {
+  if (is_device_banned()) {
     return end(problem_of(mqtt::ReasonCode::kBanned));
   }
   if (const auto may = gateway_port().may_receive(index(), topic_); !may.value_or(false)) {

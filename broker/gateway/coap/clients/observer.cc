@@ -165,7 +165,7 @@ void Observer::notify_next() {
   }
   if (held_.empty()) {
     held_.clear();
-  } else if (is_device_banned(context(), protocol().client_id())) {
+  } else if (is_device_banned()) {
     end(problem_of(mqtt::ReasonCode::kBanned));
   } else {
     phase_ = Phase::kNotifying;

@@ -41,7 +41,7 @@ TailoredPublish::TailoredPublish(ByteView encoded, const PublishTailoring& tailo
   const std::size_t topic_size = std::to_integer<std::size_t>(encoded[at]) << 8U |
                                  std::to_integer<std::size_t>(encoded[at + 1]);
   if (!tailoring.omit_topic) {
-    topic_ = encoded.subspan(at + 2, topic_size);
+    topic_ = encoded.subspan(at + 2, topic_size).subspan(tailoring.prefix_bytes);
   }
   const std::size_t id_size = has_packet_id(encoded) ? 2 : 0;
   at += 2 + topic_size + id_size;

@@ -15,10 +15,16 @@ namespace godwit::mqtt {
 struct PublishTailoring {
   // Each identifier becomes one property (MQTT-3.3.4-3 to -5).
   std::span<const std::uint32_t> subscription_identifiers;
-  std::uint16_t topic_alias = 0;  // 0: none.
-  bool omit_topic = false;        // The receiver knows the topic by alias (section 3.3.2.3.4).
+  std::uint16_t topic_alias = 0;   // 0: none.
+  std::uint16_t prefix_bytes = 0;  // The copy lacks so much of the beginning of the topic.
+  bool omit_topic = false;         // The receiver knows the topic by alias (section 3.3.2.3.4).
 
-  [[nodiscard]] bool empty() const { return subscription_identifiers.empty() && topic_alias == 0; }
+  [[nodiscard]] bool has_properties() const {
+    return !subscription_identifiers.empty() || topic_alias != 0;
+  }
+  [[nodiscard]] bool empty() const {
+    return subscription_identifiers.empty() && topic_alias == 0 && prefix_bytes == 0;
+  }
 };
 
 class TailoredPublish {

@@ -1,4 +1,5 @@
-// These are the rows of `[[authenticator]]`, and of the names by which it refers to listeners.
+// These rows say who a client is: `[[authenticator]]`, the tenants, and the names by which both
+// refer to listeners.
 
 #include <array>
 
@@ -226,10 +227,115 @@ constexpr std::array kAuthenticatorRows = all_reloadable(std::array{
            .field = OPTION_FIELD(config.access.authenticators.at(instance).iterations)},
 });
 
+constexpr std::array kTenantRows = all_reloadable(std::array{
+    Option{
+        .name = "tenants.required",
+        .type = OptionType::kBoolean,
+        .help = "Refuses a client that no tenant takes. Without it, such a client sees the topics "
+                "of all tenants, as far as the rules allow.",
+        .field = OPTION_FIELD(config.tenant_options.required),
+    },
+    Option{
+        .name = "tenants.exempt_users",
+        .type = OptionType::kTexts,
+        .help = "These users need no tenant. A name that ends in `*` is a prefix.",
+        .field = OPTION_FIELD(config.tenant_options.exempt_users),
+    },
+    Option{
+        .name = "tenants.attribute",
+        .type = OptionType::kText,
+        .help = "The attribute of a login that names its tenant. Empty: none does.",
+        .field = OPTION_FIELD(config.tenant_options.attribute),
+    },
+    Option{
+        .name = "tenants.series_max",
+        .type = OptionType::kInteger,
+        .min = 0,
+        .max = 10'000,
+        .help = "So many tenants have metrics of their own, in the order of their names.",
+        .field = OPTION_FIELD(config.tenant_options.series_max),
+    },
+    Option{
+        .name = "tenant.name",
+        .type = OptionType::kText,
+        .help = "1 to 64 of the characters `a-z A-Z 0-9 . _ -`.",
+        .field = OPTION_FIELD(config.tenants.at(instance).name),
+    },
+    Option{
+        .name = "tenant.user",
+        .type = OptionType::kText,
+        .help = "The user name of its clients, or a prefix if it ends in `*`.",
+        .field = OPTION_FIELD(config.tenants.at(instance).user),
+    },
+    Option{
+        .name = "tenant.role",
+        .type = OptionType::kText,
+        .help = "A role that an authenticator has given them. All selectors that are given must "
+                "match.",
+        .field = OPTION_FIELD(config.tenants.at(instance).role),
+    },
+    Option{
+        .name = "tenant.listener",
+        .type = OptionType::kText,
+        .help = "The name of their listener, or a prefix if it ends in `*`.",
+        .field = OPTION_FIELD(config.tenants.at(instance).listener),
+    },
+    Option{
+        .name = "tenant.mount",
+        .type = OptionType::kText,
+        .help = "The prefix of their topics, which ends in `/`. `%c` and `%u` stand for client id "
+                "and user name. Empty: `tenants/NAME/`.",
+        .field = OPTION_FIELD(config.tenants.at(instance).mount),
+    },
+    Option{
+        .name = "tenant.connections_max",
+        .type = OptionType::kInteger,
+        .min = 0,
+        .max = tenancy::kCountMax,
+        .help = "Connected clients in the whole cluster; more are refused (0x97). 0: no limit.",
+        .field = OPTION_FIELD(config.tenants.at(instance).quotas.connections_max),
+    },
+    Option{
+        .name = "tenant.sessions_max",
+        .type = OptionType::kInteger,
+        .min = 0,
+        .max = tenancy::kCountMax,
+        .help = "Persistent sessions in the whole cluster; more are refused (0x97). 0: no limit.",
+        .field = OPTION_FIELD(config.tenants.at(instance).quotas.sessions_max),
+    },
+    Option{
+        .name = "tenant.retained_bytes_max",
+        .type = OptionType::kBytes,
+        .min = 0,
+        .max = static_cast<std::int64_t>(tenancy::kRetainedBytesMax),
+        .help = "Retained messages below the mount; more are refused (0x97). 0: no limit.",
+        .field = OPTION_FIELD(config.tenants.at(instance).quotas.retained_bytes_max),
+    },
+    Option{
+        .name = "tenant.messages_per_second",
+        .type = OptionType::kInteger,
+        .min = 0,
+        .max = tenancy::kCountMax,
+        .help = "Publishes in the whole cluster; beyond it, the clients are read more slowly. 0: "
+                "no limit.",
+        .field = OPTION_FIELD(config.tenants.at(instance).quotas.messages_per_second),
+    },
+    Option{
+        .name = "tenant.bytes_per_second",
+        .type = OptionType::kBytes,
+        .min = 0,
+        .max = tenancy::kBytesPerSecondMax,
+        .help = "The same for the bytes of PUBLISH packets. 0: no limit.",
+        .field = OPTION_FIELD(config.tenants.at(instance).quotas.bytes_per_second),
+    },
+});
+
 }  // namespace
 
 std::span<const Option> listener_name_rows() { return kListenerNameRows; }
 
 std::span<const Option> authenticator_option_rows() { return kAuthenticatorRows; }
+
+std::span<const Option> tenant_option_rows() { return kTenantRows; }
 
 }  // namespace godwit::config

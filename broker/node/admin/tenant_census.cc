@@ -1,0 +1,76 @@
+#include "broker/node/admin/tenant_census.h"
+
+#include <utility>
+
+namespace godwit::node {
+namespace {
+
+std::uint32_t count_in(const shard::TenantSessions::Counts& counts, const std::string& name) {
+  const auto found = counts.find(name);
+  return found == counts.end() ? 0 : found->second;
+}
+
+}  // namespace
+
+void TenantCensus::set(Counts& of_shard, const std::string& name, std::uint32_t count) {
+  due_.insert(name);
+  const std::uint32_t sum = count_in(sums_, name) + count - count_in(of_shard, name);
+  for (const auto& [counts, value] : {std::pair(&sums_, sum), {&of_shard, count}}) {
+    if (value == 0) {
+      counts->erase(name);
+    } else {
+      (*counts)[name] = value;
+    }
+  }
+}
+
+void TenantCensus::look(shard_server::LocalShards& shards,
+                        std::shared_ptr<const tenancy::Tenants> tenants) {
+  std::map<ShardId, Led> former = std::exchange(led_, {});
+  for (const shard_server::LocalShard& local : std::as_const(shards)) {
+    shard::TenantSessions& its = local.replica->shard().sessions().of_tenants();
+    const std::set<std::string> changed = its.take_changed();
+    if (!local.leadership) {
+      continue;
+    }
+    Led& led = led_[local.id];
+    if (const auto known = former.find(local.id);
+        known != former.end() && known->second.term == local.led_term) {
+      led = std::move(former.extract(known).mapped());
+      for (const std::string& name : changed) {
+        set(led.counts, name, count_in(its.counts(), name));
+      }
+      continue;
+    }
+    led.term = local.led_term;
+    for (const auto& [name, count] : its.counts()) {
+      set(led.counts, name, count);
+    }
+  }
+  for (auto& [id, led] : former) {
+    while (!led.counts.empty()) {
+      set(led.counts, std::string(led.counts.begin()->first), 0);
+    }
+  }
+  if (std::exchange(tenants_, std::move(tenants)) != tenants_) {
+    for (const auto& [name, sum] : sums_) {
+      due_.insert(name);  // A tenant that is new here may have sessions already.
+    }
+  }
+  for (const std::string& name : std::exchange(due_, {})) {
+    if (const tenancy::Tenant* tenant = tenants_->find(name)) {
+      tenant->account->set_sessions(count_in(sums_, name));
+    }
+  }
+}
+
+bool TenantCensus::admit(std::string_view name) {
+  const tenancy::Tenant* tenant = tenants_ == nullptr ? nullptr : tenants_->find(name);
+  if (tenant == nullptr) {
+    return true;
+  }
+  due_.emplace(name);
+  return tenant->account->admit_session(tenant->definition.quotas);
+}
+
+}  // namespace godwit::node

@@ -1,0 +1,40 @@
+// The TenantCensus counts the persistent sessions of each tenant in the shards that this node
+// leads. Its work follows the sessions that have come and gone.
+//
+// Thread: the shard server's.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+
+#include "broker/shard_server/server/local_shards.h"
+#include "broker/tenancy/tenants.h"
+
+namespace godwit::node {
+
+class TenantCensus {
+ public:
+  // Gives the accounts their counts.
+  void look(shard_server::LocalShards& shards, std::shared_ptr<const tenancy::Tenants> tenants);
+  // access::Logins::admit_session describes this call.
+  [[nodiscard]] bool admit(std::string_view name);
+
+ private:
+  using Counts = shard::TenantSessions::Counts;
+  struct Led {
+    raft::Term term;
+    Counts counts;
+  };
+
+  void set(Counts& of_shard, const std::string& name, std::uint32_t count);
+
+  std::shared_ptr<const tenancy::Tenants> tenants_;
+  std::map<ShardId, Led> led_;
+  Counts sums_;
+  std::set<std::string> due_;  // The accounts of these tenants differ from `sums_`.
+};
+
+}  // namespace godwit::node
