@@ -13,4 +13,4 @@ add_simulator(model_check_store
 
 add_simulator(model_check_rights
   SOURCES rights/main.cc rights/play.cc rights/print.cc rights/venue.cc
-  MAY_USE rights_testkit testkit seeds_testkit)
+  MAY_USE rights_testkit tenancy testkit seeds_testkit)

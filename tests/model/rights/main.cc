@@ -20,6 +20,7 @@ class Tally {
     }
     ++scenes_;
     clusters_ += scene.setup == Setup::kCluster ? 1 : 0;
+    tenants_ += scene.has_tenant() ? 1 : 0;
     std::size_t arriving = 0;
     for (std::size_t path = 0; path < kPathNames.size(); ++path) {
       const std::size_t count = scene.arriving(static_cast<Path>(path)).size();
@@ -38,8 +39,8 @@ class Tally {
       fmt::print("{:<9}{:>9} allowed {:>9} denied\n", kPathNames.at(path), allowed,
                  scenes_ * kCasesOfPath - allowed);
     }
-    fmt::print("{} cases agree, {} of them on three nodes\n", scenes_ * kCasesOfScene,
-               clusters_ * kCasesOfScene);
+    fmt::print("{} cases agree, {} of them on three nodes and {} in a tenant\n",
+               scenes_ * kCasesOfScene, clusters_ * kCasesOfScene, tenants_ * kCasesOfScene);
   }
 
  private:
@@ -47,6 +48,7 @@ class Tally {
 
   std::atomic<std::size_t> scenes_ = 0;
   std::atomic<std::size_t> clusters_ = 0;
+  std::atomic<std::size_t> tenants_ = 0;
   std::array<std::atomic<std::size_t>, kPathNames.size()> allowed_ = {};
 };
 

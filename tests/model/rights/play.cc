@@ -39,6 +39,15 @@ class PathPlay {
       throw std::runtime_error(fmt::format("the topics at [{}] arrive, and the model says [{}]",
                                            fmt::join(arrived, " "), fmt::join(expected, " ")));
     }
+    if (scene_.has_tenant()) {
+      hear_neighbour();
+      std::ranges::sort(next_door_);
+      if (const Positions expected = scene_.arriving_next_door(path_); next_door_ != expected) {
+        throw std::runtime_error(fmt::format("the neighbour gets [{}], and the model says [{}]",
+                                             fmt::join(next_door_, " "), fmt::join(expected, " ")));
+      }
+      leave(*neighbour_);
+    }
     leave(*witness_);
     end_session();
   }
@@ -77,7 +86,7 @@ class PathPlay {
     constexpr std::uint32_t kDelaySeconds = 2;
     Positions arrived;
     for (std::size_t at = 0; at < scene_.written.size(); ++at) {
-      const testkit::WillSpec will{.topic = text_of(scene_.written[at]),
+      const testkit::WillSpec will{.topic = scene_.standings[0].name_of(scene_.written[at]),
                                    .payload = std::to_string(at),
                                    .qos = qos_,
                                    .delay_seconds = scene_.delays_will ? kDelaySeconds : 0};
@@ -160,11 +169,34 @@ class PathPlay {
         agree(subscribe(*witness_, filter), true, "a filter of the witness");
       }
     }
+    if (scene_.has_tenant()) {
+      agree(connect(neighbour_, scene_.standings[0].client_id, {.user_name = kNeighbour}), true,
+            "the neighbour");
+      agree(subscribe(*neighbour_, path_ == Path::kGroup ? "$share/g/#" : "#"), true,
+            "the filter of the neighbour");
+    }
+  }
+
+  void hear_neighbour() {
+    if (scene_.has_tenant()) {
+      std::ranges::copy(take(*neighbour_), std::back_inserter(next_door_));
+    }
+  }
+
+  // Returns the text of a topic for one of the three parties.
+  [[nodiscard]] std::string name_for(const TestClient& party, const Topic& topic) const {
+    if (&party == witness_) {
+      return text_of(topic);
+    }
+    return (&party == neighbour_ ? Standing{.tenant = kNeighbour} : scene_.standings[0])
+        .name_of(topic);
   }
 
   void restart_if_drawn() {
     if (scene_.restarts) {
+      hear_neighbour();
       venue_.restart();
+      client_ = nullptr;
       call_witness();
     }
   }
@@ -177,14 +209,15 @@ class PathPlay {
   }
 
   void subscribe_client() {
-    const std::string filter = (path_ == Path::kGroup ? "$share/g/" : "") + text_of(scene_.filter);
+    const std::string filter =
+        (path_ == Path::kGroup ? "$share/g/" : "") + scene_.standings[0].name_of(scene_.filter);
     agree(subscribe(*client_, filter), scene_.may_subscribe(path_), "the subscription");
   }
 
   void publish(TestClient& client) {
     const Topics& topics = scene_.topics(path_);
     for (std::size_t at = 0; at < topics.size(); ++at) {
-      client.push(testkit::make_publish(text_of(topics[at]), std::to_string(at), qos_,
+      client.push(testkit::make_publish(name_for(client, topics[at]), std::to_string(at), qos_,
                                         testkit::id_for(qos_, static_cast<std::uint16_t>(at + 1)),
                                         path_ == Path::kRetained));
     }
@@ -204,6 +237,9 @@ class PathPlay {
     for (auto some = client.take_publishes(); !some.empty(); some = client.take_publishes()) {
       for (const mqtt::Publish& message : some) {
         positions.push_back(std::stoul(testkit::text_of(message)));
+        const Topic& topic = scene_.topics(path_).at(positions.back());
+        agree(true, message.topic.text() == name_for(client, topic),
+              fmt::format("that {} arrives as {}", text_of(topic), message.topic.text()));
         if (message.qos != mqtt::Qos::kAtMostOnce) {
           client.push(testkit::make_ack(message.qos == mqtt::Qos::kAtLeastOnce
                                             ? mqtt::PacketType::kPuback
@@ -224,6 +260,8 @@ class PathPlay {
   mqtt::Qos qos_;
   TestClient* client_ = nullptr;
   TestClient* witness_ = nullptr;
+  TestClient* neighbour_ = nullptr;
+  Positions next_door_;  // The neighbour has got these.
 };
 
 }  // namespace

@@ -87,21 +87,21 @@ bool suits_every_protocol(const Standing& client) {
 std::string json_of(const Scene& scene) {
   constexpr std::array kSetups = {"disk", "memory", "cluster"};
   constexpr std::array kChanges = {"none", "auth", "login", "takeover"};
-  return fmt::format(R"({{"seed": {}, "setup": "{}", "threads": {}, "change": "{}", "is_v5": {}, )"
-                     R"("is_persistent": {}, "qos": {}, "leaves_late": {}, )"
-                     R"("delays_will": {}, "restarts": {}, "user": "{}", )"
-                     R"("client_id": "{}", "filter": "{}", "standings": [{}], "paths": {}}})",
-                     scene.seed, kSetups.at(static_cast<std::size_t>(scene.setup)), scene.threads,
-                     kChanges.at(static_cast<std::size_t>(scene.change)), scene.is_v5,
-                     scene.is_persistent, scene.qos, scene.leaves_late, scene.delays_will,
-                     scene.restarts, scene.standings[0].user, scene.standings[0].client_id,
-                     text_of(scene.filter), joined(scene.standings, json_of_standing),
-                     json_of_paths(scene));
+  return fmt::format(
+      R"({{"seed": {}, "setup": "{}", "threads": {}, "change": "{}", "is_v5": {}, )"
+      R"("is_persistent": {}, "qos": {}, "leaves_late": {}, )"
+      R"("delays_will": {}, "restarts": {}, "user": "{}", )"
+      R"("tenant": "{}", "client_id": "{}", "filter": "{}", "standings": [{}], "paths": {}}})",
+      scene.seed, kSetups.at(static_cast<std::size_t>(scene.setup)), scene.threads,
+      kChanges.at(static_cast<std::size_t>(scene.change)), scene.is_v5, scene.is_persistent,
+      scene.qos, scene.leaves_late, scene.delays_will, scene.restarts, scene.standings[0].user,
+      scene.standings[0].tenant, scene.standings[0].client_id, text_of(scene.filter),
+      joined(scene.standings, json_of_standing), json_of_paths(scene));
 }
 
 void print_sample(std::uint64_t first, std::uint64_t count) {
   for (std::uint64_t seed = first, printed = 0; printed < count; ++seed) {
-    const Scene by_mqtt = for_real_cluster(draw_scene(seed));
+    const Scene by_mqtt = for_real_cluster(draw_scene(seed, /*may_have_tenant=*/false));
     if (!std::ranges::all_of(by_mqtt.standings, suits_every_protocol) ||
         !is_telling(by_mqtt, printed)) {
       continue;

@@ -72,6 +72,7 @@ bool is_for(const Line& line, const Standing& client) {
   return who == "everyone" || who == (client.user.empty() ? "anonymous" : "authenticated") ||
          who == "user " + client.user || who == "client " + client.client_id ||
          who == "client " + id_seen_by(line, client) ||
+         (!client.tenant.empty() && (who == "tenant *" || who == "tenant " + client.tenant)) ||
          std::ranges::any_of(client.claims.roles,
                              [&](const std::string& role) { return who == "role " + role; });
 }
@@ -120,9 +121,18 @@ bool may(const Standing& client, const Deed& deed, const Topic& topic) {
 
 }  // namespace
 
+bool Standing::can_name(const Topic& topic) const {
+  return tenant.empty() || (topic[0] == tenant && topic.size() > 1 && !name_of(topic).empty() &&
+                            !topic[1].starts_with('$'));
+}
+
+std::string Standing::name_of(const Topic& topic) const {
+  return text_of(tenant.empty() ? topic : Topic(topic.begin() + 1, topic.end()));
+}
+
 bool Standing::may_publish(const Topic& topic, int qos, bool retain) const {
   const bool is_brokers = topic.size() > 1 && (topic[0] == "$SYS" || topic[0] == "$dead");
-  return !is_brokers && may(*this, {"publish", qos, retain}, topic);
+  return !is_brokers && can_name(topic) && may(*this, {"publish", qos, retain}, topic);
 }
 
 bool Standing::may_read(const Topic& topic) const {
@@ -152,9 +162,12 @@ bool Standing::may_subscribe(const Topic& filter, int qos, const Topics& topics)
   // Only an allow makes an exception to a filter that the operator denies.
   Lines of_operator = Standing{user, client_id, rules}.all_lines();
   std::erase_if(of_operator, [](const Line& line) { return !line.allow && line.what != "filter"; });
-  return !is_refused_by(of_operator) && std::ranges::none_of(topics, [&](const Topic& topic) {
-    return may(*this, {"subscribe"}, topic) && !may(*this, deed, topic);
-  }) && std::ranges::any_of(topics, [&](const Topic& topic) { return may(*this, deed, topic); });
+  return can_name(filter) && !is_refused_by(of_operator) &&
+         std::ranges::none_of(topics,
+                              [&](const Topic& topic) {
+                                return may(*this, {"subscribe"}, topic) && !may(*this, deed, topic);
+                              }) &&
+         std::ranges::any_of(topics, [&](const Topic& topic) { return may(*this, deed, topic); });
 }
 
 bool Standing::is_of_gateway() const {

@@ -48,7 +48,12 @@ struct Standing {
   Rules rules = {};
   bool has_grant = false;
   Claims claims = {};
+  std::string tenant = {};  // It is empty for a client without one. Its mount is this one level.
 
+  // Topics and filters are those of the broker. Says whether the client has a name for one.
+  [[nodiscard]] bool can_name(const Topic& topic) const;
+  // Returns the text with which the client asks for a topic or filter below its mount.
+  [[nodiscard]] std::string name_of(const Topic& topic) const;
   [[nodiscard]] bool may_publish(const Topic& topic, int qos, bool retain = false) const;
   [[nodiscard]] bool may_read(const Topic& topic) const;
   [[nodiscard]] Reach reach(const Topics& topics) const;

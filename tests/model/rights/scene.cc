@@ -156,6 +156,44 @@ void draw_standings(Drawing& draw, Scene& scene) {
   }
 }
 
+// Gives the client a tenant, and turns some rules into those for tenants. Equal rules stay equal.
+void move_into_tenant(Scene& scene) {
+  for (Standing& standing : scene.standings) {
+    Drawing draw(~scene.seed);
+    standing.tenant = kOwnMount;
+    const auto turn = [&](Lines& lines) {
+      for (Line& line : lines) {
+        if (line.who != std::string("user ") + kWitness && draw.one_in(3)) {
+          line.who = draw.word({"tenant a", "tenant a", "tenant b", "tenant *"});
+        }
+      }
+    };
+    turn(standing.rules.stored);
+    if (standing.rules.file) {
+      turn(*standing.rules.file);
+    }
+  }
+}
+
+// The client of a tenant asks only for what lies below its mount. Its own names often look like
+// those of the broker or of the neighbour, and some messages are the neighbour's.
+void draw_topics_of_tenant(Drawing& draw, Scene& scene, const Topics& topics) {
+  do {
+    scene.filter = draw.filter();
+    scene.filter = scene.filter.size() == 1 ? Topic{kOwnMount, "#"} : scene.filter;
+    scene.filter[0] = kOwnMount;
+    scene.of_filter = matching(scene.filter, topics);
+  } while (scene.of_filter.size() < kCasesOfPath);
+  for (Topics left = scene.of_filter; scene.read.size() < kCasesOfPath;) {
+    Topic& read = scene.read.emplace_back(draw.topic(left));
+    std::erase(left, read);
+    read[0] = draw.one_in(5) ? kNeighbour : kOwnMount;
+    Topic& written = scene.written.emplace_back(
+        draw.one_in(16) ? Topic{draw.word({"$SYS", "$dead"}), "a", "b"} : draw.topic(topics));
+    written.insert(written.begin(), kOwnMount);
+  }
+}
+
 bool arrives(const Scene& scene, Path path, const Topic& topic) {
   const auto& [first, second, third] = scene.standings;
   if (path == Path::kPublish) {
@@ -166,6 +204,9 @@ bool arrives(const Scene& scene, Path path, const Topic& topic) {
     when_due.rules =
         scene.delays_will || scene.change == Change::kTakeover ? third.rules : second.rules;
     return scene.may_set_will(topic) && when_due.may_publish(topic, scene.qos);
+  }
+  if (!first.can_name(topic)) {
+    return false;
   }
   if (path == Path::kGroup && scene.setup == Setup::kCluster) {
     return second.reach(scene.of_filter) == Reach::kAll;
@@ -199,7 +240,8 @@ bool Scene::may_subscribe(Path path) const {
 }
 
 bool Scene::may_set_will(const Topic& topic) const {
-  return topic[0] == "$SYS" || standings.at(standing_of_will()).may_publish(topic, qos);
+  return standings[0].name_of(topic).starts_with("$SYS/") ||
+         standings.at(standing_of_will()).may_publish(topic, qos);
 }
 
 std::vector<std::size_t> Scene::arriving(Path path) const {
@@ -209,6 +251,19 @@ std::vector<std::size_t> Scene::arriving(Path path) const {
       if (arrives(*this, path, topics(path)[at])) {
         positions.push_back(at);
       }
+    }
+  }
+  return positions;
+}
+
+std::vector<std::size_t> Scene::arriving_next_door(Path path) const {
+  const Standing neighbour{.tenant = kNeighbour};
+  std::vector<std::size_t> positions;
+  // The witness publishes `read` on all other paths, also if the client may not subscribe.
+  for (std::size_t at = 0; at < read.size() && path != Path::kPublish && path != Path::kWill;
+       ++at) {
+    if (neighbour.can_name(read[at])) {
+      positions.push_back(at);
     }
   }
   return positions;
@@ -242,7 +297,7 @@ Topics all_topics(std::size_t levels, std::span<const Standing> clients) {
 
 Lines draw_crowd(std::uint64_t seed) { return Drawing(seed).crowd(); }
 
-Scene draw_scene(std::uint64_t seed) {
+Scene draw_scene(std::uint64_t seed, bool may_have_tenant) {
   constexpr std::size_t kClusterOneIn = 64;  // A cluster costs as much as dozens of single nodes.
   Drawing draw(seed);
   Scene scene{.seed = seed, .setup = draw.one_in(4) ? Setup::kMemory : Setup::kDisk};
@@ -256,6 +311,12 @@ Scene draw_scene(std::uint64_t seed) {
   scene.delays_will = scene.is_v5 && scene.is_persistent && draw.one_in(2);
   scene.restarts = scene.setup == Setup::kDisk && draw.one_in(6);
   const Topics topics = draw.topics(scene);
+  // The user selects the tenant.
+  if (may_have_tenant && seed % 3 == 0 && !scene.standings[0].user.empty()) {
+    move_into_tenant(scene);
+    draw_topics_of_tenant(draw, scene, topics);
+    return scene;
+  }
   while (scene.of_filter.size() < kCasesOfPath) {
     scene.filter = draw.filter();
     scene.of_filter = matching(scene.filter, topics);

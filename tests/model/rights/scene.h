@@ -18,6 +18,10 @@ inline constexpr std::size_t kCasesOfPath = 4;
 
 // The other party of each case is this user, who may do everything.
 inline constexpr const char* kWitness = "witness";
+// The client's tenant, if it has one, has a neighbour. A client of that has the same id, may do
+// everything too, and listens to all its topics.
+inline constexpr const char* kOwnMount = "a";
+inline constexpr const char* kNeighbour = "b";
 
 // A Change says how the client comes by its second grant.
 enum class Change { kNone, kAuth, kLogin, kTakeover };
@@ -52,6 +56,9 @@ struct Scene {
   [[nodiscard]] bool may_set_will(const Topic& topic) const;
   // Returns the positions in `topics(path)` of the messages that must arrive.
   [[nodiscard]] std::vector<std::size_t> arriving(Path path) const;
+  // Returns those that must arrive at the neighbour.
+  [[nodiscard]] std::vector<std::size_t> arriving_next_door(Path path) const;
+  [[nodiscard]] bool has_tenant() const { return !standings[0].tenant.empty(); }
 };
 
 // Returns a topic of each class that patterns of so many levels, and a `#`, can tell apart. A name
@@ -59,6 +66,6 @@ struct Scene {
 [[nodiscard]] Topics all_topics(std::size_t levels, std::span<const Standing> clients = {});
 // Returns many narrow lines for the same people, so that an index of them has to branch.
 [[nodiscard]] Lines draw_crowd(std::uint64_t seed);
-[[nodiscard]] Scene draw_scene(std::uint64_t seed);
+[[nodiscard]] Scene draw_scene(std::uint64_t seed, bool may_have_tenant = true);
 
 }  // namespace godwit::rights

@@ -2,6 +2,8 @@
 
 #include "tests/model/rights/real.h"
 
+#include "broker/tenancy/tenants.h"
+
 namespace godwit::rights {
 namespace {
 
@@ -27,6 +29,7 @@ class NumberMethod final : public access::AuthenticationMethod,
 
 Venue::Venue(const Scene& scene)
     : chance_(scene.seed),
+      user_of_tenant_(scene.has_tenant() ? scene.standings[0].user : ""),
       options_{.is_in_memory = scene.setup == Setup::kMemory,
                .thread_count = scene.threads,
                .seed = scene.seed} {
@@ -62,10 +65,21 @@ void Venue::start_single(Instant begins) {
 void Venue::add(testkit::FrontWorld& node) {
   node.authenticate = [this](const access::Credentials& credentials) {
     const std::string name = credentials.user_name.value_or("");
-    return access::AuthenticationResult{
-        access::AuthenticationVerdict::kAccepted,
-        name == kWitness ? access::Principal{TenantId(0), name} : principals_.at(std::stoul(name))};
+    access::Principal principal{TenantId(0), kWitness};
+    if (name == kNeighbour) {
+      principal = principal_of({.user = kWitness, .has_grant = true, .claims = {{kNeighbour}}});
+    } else if (name != kWitness) {
+      principal = principals_.at(std::stoul(name));
+    }
+    return access::AuthenticationResult{access::AuthenticationVerdict::kAccepted, principal};
   };
+  if (!user_of_tenant_.empty()) {
+    const std::vector<std::string> names{kOwnMount, kNeighbour};
+    const auto tenants = std::make_shared<tenancy::Tenants>();
+    tenants->set({{.name = names[0], .user = user_of_tenant_, .mount = names[0] + '/'}});
+    tenants->set({{.name = names[1], .role = names[1], .mount = names[1] + '/'}});
+    node.set_tenants(tenants, names);
+  }
   access::AuthenticationMethods::List methods;
   methods.push_back(std::make_unique<NumberMethod>(principals_));
   node.methods = access::AuthenticationMethods(std::move(methods));

@@ -31,6 +31,7 @@ class Venue {
   void add(testkit::FrontWorld& node);
 
   std::minstd_rand chance_;
+  std::string user_of_tenant_;  // It is empty in a scene without tenants.
   std::vector<access::Principal> principals_;
   std::vector<std::shared_ptr<const access::Policy>> policies_;
   testkit::WorldOptions options_;
