@@ -7,7 +7,7 @@ endif()
 # Each benchmark is compiled alone, so that a new one does not change what is inlined in the others.
 set(GODWIT_UNITY OFF)
 
-set(rooms base mqtt routing access front raft replica storage records shard testkit)
+set(rooms base mqtt routing access front raft replica storage records shard tenancy testkit)
 add_room_executable(
   godwit_micro
   SOURCES

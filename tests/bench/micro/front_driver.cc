@@ -5,8 +5,10 @@
 #include <variant>
 
 #include "base/check.h"
+#include "broker/front/connections/steering/steering.h"
 #include "broker/mqtt/codec/decoder.h"
 #include "broker/mqtt/codec/encoder.h"
+#include "broker/tenancy/tenants.h"
 #include "tests/bench/micro/callgrind.h"
 #include "tests/bench/micro/fleet.h"
 #include "tests/bench/micro/packets.h"
@@ -25,10 +27,23 @@ FrontDriver::FrontDriver(const std::shared_ptr<const access::Policy>& policy, st
                                                    .node = NodeId(1),
                                                    .placement_key = kHashKey,
                                                    .routes = &shards_.kit().routes()},
-                                        .stages = {.clock = &clock_}};
+                                        .stages = {.clock = &clock_},
+                                        .listener_names = {"tcp"}};
     Thread& thread = *threads_.emplace_back(std::make_unique<Thread>());
     thread.front = std::make_unique<front::Front>(settings, policy, random_, thread.metrics,
                                                   Log(log_sink_), turn_.now);
+  }
+}
+
+void FrontDriver::use_tenants(std::size_t count) {
+  const auto tenants = std::make_shared<tenancy::Tenants>();
+  tenants->set({{.name = "acme", .listener = "tcp"}});
+  for (std::size_t number = 1; number < count; ++number) {
+    const std::string name = "t" + std::to_string(number);
+    tenants->set({{.name = name, .listener = name + "-*"}});
+  }
+  for (const auto& thread : threads_) {
+    thread->front->steering(turn_).set_tenants(tenants, {});
   }
 }
 

@@ -55,6 +55,8 @@ class FrontDriver {
       const std::shared_ptr<const access::Policy>& policy = access::Policy::allow_all(),
       std::uint16_t threads = 1);
 
+  // Makes all later clients those of one tenant, among so many.
+  void use_tenants(std::size_t count);
   // Opens a connection to that thread's front and sends CONNECT, clean and without keep alive.
   Client connect(mqtt::ProtocolVersion version, std::string_view client_id, std::size_t thread = 0);
   void subscribe(const Client& client, std::string_view filter, mqtt::Qos qos);

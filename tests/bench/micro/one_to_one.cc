@@ -24,10 +24,14 @@ struct Shape {
   std::uint16_t batch = kBatch;
   ProtocolVersion subscriber = ProtocolVersion::k3_1_1;
   std::uint16_t threads = 1;  // With two, publisher and subscriber are on different ones.
+  bool has_tenant = false;
 };
 
 void one_to_one(Bench& bench, const Shape& shape) {
   FrontDriver driver(access::Policy::allow_all(), shape.threads);
+  if (shape.has_tenant) {
+    driver.use_tenants(1);
+  }
   const auto publisher = driver.connect(shape.publish.version, "publisher");
   const auto subscriber = driver.connect(shape.subscriber, "subscriber", shape.threads - 1U);
   driver.subscribe(subscriber, kTopic, shape.publish.qos);
@@ -81,8 +85,11 @@ void no_subscriber(Bench& bench) {
 }
 
 // CONNECT, CONNACK, DISCONNECT, and the session's end.
-void connect_and_close(Bench& bench) {
+void connect_and_close(Bench& bench, std::size_t tenants) {
   FrontDriver driver;
+  if (tenants > 0) {
+    driver.use_tenants(tenants);
+  }
   const Bytes disconnect{std::byte{0xE0}, std::byte{0}};
   bench.repeat(1, [&] {
     const auto client = driver.connect(ProtocolVersion::k3_1_1, "device-0123456789abcdef");
@@ -114,7 +121,22 @@ void add_one_to_one(Suite& suite) {
   suite.add("pairs_200_qos0_256", 5, [](Bench& bench) { pairs(bench, Qos::kAtMostOnce); });
   suite.add("pairs_200_qos1_256", 5, [](Bench& bench) { pairs(bench, Qos::kAtLeastOnce); });
   suite.add("no_subscriber_qos0_16", kBatches, no_subscriber);
-  suite.add("connect_and_close_v311", 200, connect_and_close);
+  suite.add("connect_and_close_v311", 200, [](Bench& bench) { connect_and_close(bench, 0); });
+  add(suite, "tenant_qos0_16", {.publish = {.payload_bytes = 16}, .has_tenant = true});
+  add(suite, "tenant_qos1_256", {.publish = {.qos = Qos::kAtLeastOnce}, .has_tenant = true});
+  add(suite, "tenant_singly_qos0_16",
+      {.publish = {.payload_bytes = 16}, .batch = 1, .has_tenant = true});
+  add(suite, "tenant_v5_qos1_256",
+      {.publish = {.version = kV5, .qos = Qos::kAtLeastOnce},
+       .subscriber = kV5,
+       .has_tenant = true});
+  add(suite, "tenant_v5_qos0_256_properties",
+      {.publish = {.version = kV5, .with_properties = true},
+       .subscriber = kV5,
+       .has_tenant = true});
+  suite.add("tenant_connect_among_10", 200, [](Bench& bench) { connect_and_close(bench, 10); });
+  suite.add("tenant_connect_among_10k", 200,
+            [](Bench& bench) { connect_and_close(bench, 10'000); });
 }
 
 }  // namespace godwit::bench
