@@ -15,7 +15,8 @@ namespace {
 tl::unexpected<Error> cannot_listen(std::string_view why) { return fail(Error{std::string(why)}); }
 
 constexpr std::size_t kImportedMountBytesMax = 256;
-constexpr std::size_t kImportedTenantStemBytesMax = 48;  // Leaves room for a number.
+// The listener's name has at most 48 characters, of which `mount-` and a number take some.
+constexpr std::size_t kImportedTenantStemBytesMax = 36;
 
 // Returns why a tenant cannot have this mount, or an empty text.
 std::string_view flaw_of_mount_point(std::string_view mount) {
