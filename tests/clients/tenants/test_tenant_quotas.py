@@ -74,6 +74,13 @@ class Quotas:
         self.store("c", connections_max=0)
         self.assertEqual(self.answers("c"), {0})
 
+    def test_a_socket_that_its_client_keeps_open_after_an_error_takes_no_place(self):
+        self.store("l", connections_max=1)
+        client = self.client("l", "first")
+        client.send(b"\xd0\x00")  # A PINGRESP, which only a server may send.
+        self.assertEqual(client.receive().kind, mqtt.DISCONNECT)
+        self.assertEqual(self.answer("l", "second"), 0)
+
     def test_sessions(self):
         self.store("s", sessions_max=4)
         self.store("s2", sessions_max=1)

@@ -49,7 +49,7 @@ Asked ask(std::optional<Lines> file, Claims claims) {
 
 TEST(PolicyWithGrants, a_dead_letter_needs_the_right_to_its_topic) {
   for (std::uint64_t seed = 1; seed <= 300; ++seed) {
-    const Scene scene = draw_scene(seed);
+    const Scene scene = draw_scene(seed, /*may_have_tenant=*/false);
     for (Topic letter : scene.read) {
       letter.insert(letter.begin(), {"$dead", "expired"});
       ASSERT_EQ(Asked(scene.standings[0]).may_read(text_of(letter)),

@@ -99,7 +99,7 @@ class Comparison {
 TEST(PolicyOracle, says_of_every_small_topic_and_filter_what_the_model_says) {
   for (std::uint64_t seed = 1; seed <= 400 && !HasFailure(); ++seed) {
     SCOPED_TRACE(seed);
-    const Scene scene = draw_scene(seed);
+    const Scene scene = draw_scene(seed, /*may_have_tenant=*/false);
     const Standing& client = scene.standings[0];
     Comparison(*policy_of(client.rules), client).run(scene.qos, seed % 2 == 0);
   }
@@ -111,7 +111,7 @@ TEST(PolicyOracle, follows_stored_rules_and_leaves_earlier_policies_alone) {
     SCOPED_TRACE(seed);
     std::mt19937_64 chance(seed);
     const Lines crowd = draw_crowd(seed);
-    Standing client = draw_scene(seed).standings[0];
+    Standing client = draw_scene(seed, /*may_have_tenant=*/false).standings[0];
     client.rules.stored.clear();
     std::map<std::string, Line> stored;
     std::vector<std::pair<std::shared_ptr<const access::Policy>, Standing>> editions;

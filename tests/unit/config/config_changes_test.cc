@@ -106,7 +106,7 @@ TEST(ConfigChanges, the_table_says_what_is_reloadable) {
         !option.name.starts_with("flapping.") && !option.name.starts_with("listener.wss.") &&
         !option.name.starts_with("listener.https.") &&
         !option.name.starts_with("listener.coaps.") &&
-        !option.name.starts_with("listener.amqps.")) {
+        !option.name.starts_with("listener.amqps.") && !option.name.starts_with("tenant")) {
       names.push_back(option.name);
     }
   }

@@ -203,15 +203,6 @@ TEST(TenantQuotas, let_a_client_take_over_its_own_connection) {
   EXPECT_EQ(world.acme().refused_connections, 1U);
 }
 
-TEST(TenantQuotas, do_not_count_a_socket_that_only_lingers) {
-  TenantWorld world({.connections_max = 1}, 1);
-  testkit::TestClient& client = world.log_in("1", "a");
-  client.stop_reading();
-  client.send(mqtt::Pingresp{});
-  EXPECT_GT(world.write_buffer_bytes(), 0U);
-  EXPECT_EQ(world.attempt("2", "a"), mqtt::ReasonCode::kSuccess);
-}
-
 TEST(TenantQuotas, refuse_only_retained_messages_that_need_more_room) {
   TenantWorld world({.retained_bytes_max = 2'500});
   testkit::TestClient& client = world.log_in("c", "a");
