@@ -15,6 +15,7 @@ SECTIONS = ("limits", "access", "rate", "queue", "flapping")
 WITHOUT_A_ROW = {
     "access.authentication_threads": "It refuses nobody.",
     "queue.queue_qos0": "It refuses nobody. What enters a queue by it is judged as any other message there.",
+    "rate.tenant queue.tenant": "They select the clients of a tenant, and these nodes have none. tests/clients/tenants has them, over MQTT.",
     "limits.retained_cache_bytes": "It refuses nobody.",
     "limits.history_readers_max": "tests/connectors/test_history.py has it. It counts subscriptions, however they come in.",
     "limits.authentication_queue_max": "It is the former name of limits.waiting_logins_max.",

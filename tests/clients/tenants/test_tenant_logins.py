@@ -93,9 +93,10 @@ class Choice(LoginTest):
 
     def test_two_tenants_take_one_client(self):
         self.define("file", {"wide": {"user": "a*"}, "named": {}})
-        problem = self.admin.problem("PUT", TENANT, name="narrow", user="ab*")
-        self.assertEqual((problem.status, "wide" in problem.detail), (409, True))
-        self.store("narrow", user="ab*", role="meter")
+        for selectors in ({"user": "ab*"}, {"user": "ab*", "role": "meter"}):
+            problem = self.admin.problem("PUT", TENANT, name="narrow", **selectors)
+            self.assertEqual((problem.status, "wide" in problem.detail), (409, True))
+        self.store("narrow", role="meter")
         self.assertEqual(self.mount_for(user="abc"), "tenants/wide/")
         self.expect_refusal(NOT_AUTHORIZED, ["wide", "narrow"], None, "both", user="abc", claims={"roles": ["meter"]})
         self.expect_refusal(NOT_AUTHORIZED, ["wide", "named"], "named", "by-claim", user="ac")
@@ -142,14 +143,14 @@ class Choice(LoginTest):
             "acme-narrowed": lambda: self.godwit.apply(before.replace("acme-*", "acme-1")),
             "acme-deleted": lambda: self.godwit.apply(tenant("kept", user="kept")),
             "acme-moved": lambda: self.godwit.apply(before + 'mount = "moved/"\n'),
-            "acme-twice": lambda: self.store("second", user="acme-twice", role="meter"),
+            "acme-twice": lambda: self.store("second", role="acme-twice"),
             "taken": lambda: self.store("new", user="taken"),
             "unwanted": lambda: self.godwit.apply(before, required=True, exempt_users=["backend"]),
         }.items():
             with self.subTest(user):
                 self.godwit.apply(before)
                 watcher, neighbour = self.client(None, "", "#"), self.client(None, user="kept")
-                client = self.client(None, user=user, claims={"roles": ["meter"]}, will=WILL)
+                client = self.client(None, user=user, claims={"roles": [user]}, will=WILL)
                 change()
                 self.expect_thrown_out(client)
                 self.assertEqual(neighbour.publish("t", b"stays", qos=1), 0)

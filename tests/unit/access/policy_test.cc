@@ -228,9 +228,8 @@ TEST(Policy, all_mistakes_are_listed_with_file_and_line) {
                     "allow everyone any \"a\n"
                     "allow everyone any ok\n"),
       ElementsAre("rules:1: a rule begins with allow or deny, not with \"alow\"",
-                  "rules:3: expected user NAME, client ID, role NAME, anonymous, authenticated or "
-                  "everyone, "
-                  "not \"all\"",
+                  "rules:3: expected user NAME, client ID, role NAME, tenant NAME, anonymous, "
+                  "authenticated or everyone, not \"all\"",
                   "rules:4: \"user\" needs a name behind it (with spaces: in double quotes)",
                   "rules:5: expected publish, subscribe or any, not \"read\"",
                   "rules:6: the topics are missing, or a quote is not closed",
