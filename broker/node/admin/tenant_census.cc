@@ -1,5 +1,6 @@
 #include "broker/node/admin/tenant_census.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace godwit::node {
@@ -27,12 +28,14 @@ void TenantCensus::set(Counts& of_shard, const std::string& name, std::uint32_t 
 void TenantCensus::look(shard_server::LocalShards& shards,
                         std::shared_ptr<const tenancy::Tenants> tenants) {
   std::map<ShardId, Led> former = std::exchange(led_, {});
+  std::uint32_t under_way = 0;
   for (const shard_server::LocalShard& local : std::as_const(shards)) {
     shard::TenantSessions& its = local.replica->shard().sessions().of_tenants();
     const std::set<std::string> changed = its.take_changed();
     if (!local.leadership) {
       continue;
     }
+    under_way += static_cast<std::uint32_t>(local.leadership->registrar().opens_under_way());
     Led& led = led_[local.id];
     if (const auto known = former.find(local.id);
         known != former.end() && known->second.term == local.led_term) {
@@ -59,7 +62,14 @@ void TenantCensus::look(shard_server::LocalShards& shards,
   }
   for (const std::string& name : std::exchange(due_, {})) {
     if (const tenancy::Tenant* tenant = tenants_->find(name)) {
-      tenant->account->set_sessions(count_in(sums_, name));
+      // A session that was admitted keeps its place while its Open may be on its way to the log.
+      const std::uint32_t applied = count_in(sums_, name);
+      const std::uint32_t count =
+          std::clamp(tenant->account->sessions(), applied, applied + under_way);
+      tenant->account->set_sessions(count);
+      if (count != applied) {
+        due_.insert(name);
+      }
     }
   }
 }

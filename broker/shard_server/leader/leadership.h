@@ -99,6 +99,7 @@ class Leadership {
   [[nodiscard]] OutlineFeeds& feeds() { return feeds_; }
   [[nodiscard]] const OutlineFeeds& feeds() const { return feeds_; }
   [[nodiscard]] Registrar& registrar() { return registrar_; }
+  [[nodiscard]] const Registrar& registrar() const { return registrar_; }
   [[nodiscard]] EntryTimes& entry_times() { return entry_times_; }
   [[nodiscard]] Replies& replies() { return replies_; }
   [[nodiscard]] std::vector<shard::WillDue>& held_wills() { return held_wills_; }

@@ -56,6 +56,7 @@ class Registrar {
   void begin_open(const records::Open& open);
   // Notes that the entry with such an Open is applied.
   void end_open(std::uint64_t client_hash) { opening_.erase(opening_.find(client_hash)); }
+  [[nodiscard]] std::size_t opens_under_way() const { return opening_.size(); }
 
   // Takes the clients that the former leader had registered for the newly attached process of
   // `node`. That process is told about each client that has a session or another connection by now.

@@ -1,13 +1,15 @@
 """Each quota holds on one thread, on three, and over three nodes with an edge node."""
 
+import pathlib
 import time
 import unittest
 
+from faults.failing_calls import Orders
 from identity.harness import listener
 from kit import coap
 from kit import mqtt_packets as mqtt
 from kit.amqp import AmqpClient, Ended
-from kit.broker import table
+from kit.broker import program, table
 from kit.members import KEPT
 from kit.raw_client import RawClient
 from tenant_nodes import QUOTA_EXCEEDED, THREADS, WITH_EDGE, TenantTest, stored_id, tenant, token_of
@@ -196,6 +198,22 @@ class OneNode(Quotas):
             for client, connect in zip(clients, connects):
                 client.send(connect)
             self.assertEqual(sorted(client.expect(mqtt.CONNACK).reason for client in clients), [0] * 5 + [QUOTA_EXCEEDED] * 25, name)
+
+
+class SlowDisk(TenantTest):
+    def test_a_session_counts_while_its_entry_waits_for_the_disk(self):
+        orders, godwit = Orders(), self.own_node(NO_SYS)
+        node = godwit.nodes[0]
+        node.command = [*orders.obeyed_by(pathlib.Path(program()).parent), *node.command]
+        godwit.start()
+        self.store("slow", sessions_max=1)
+        orders.strike(1, "pause", "sync", pause_seconds=3)
+        clients = [self.enterContext(RawClient(godwit.port)) for _ in range(5)]
+        for number, client in enumerate(clients):  # The node counts the sessions anew in between.
+            client.send(mqtt.Connect(f"d{number}", password=token_of("slow").encode(), **KEPT).encode())
+            time.sleep(0.5)
+        self.assertTrue(orders.is_struck)
+        self.assertEqual(sorted(client.expect(mqtt.CONNACK).reason for client in clients), [0] + [QUOTA_EXCEEDED] * 4)
 
 
 class OneThread(OneNode, QuotaTest):
