@@ -121,7 +121,7 @@ def clicks_of_commands(node, definition):
         "connectors try": ["connectors", "Try a message", "Base64",
                            {"Topic": "out/1", "Payload": "AP8=", "User properties": '{"a": "b"}', "Select": "select 1"}, "Try", "Close"],
         "connectors skip": ["connectors", "Skip message", {"Messages to skip, from this one on": "2"}, "Skip message"],
-        "histories list": ["history", "Add history", {"Name": "past"}, "Save"],
+        "histories list": ["history", "Add history", {"Name": "past"}, "Save", "Show"],
         "histories read": ["history", {"Topic or filter": "telemetry/#", "Until": "-1s"}, "Show"],
         "connectors replay": ["connectors", "Replay", {"Until": "-1s", "Topic or filter": "telemetry/#"}, "Replay"],
         "delayed list": ["delayed", {"Topic or filter": "#"}, tenant, "Show"],
