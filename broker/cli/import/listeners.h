@@ -12,12 +12,13 @@
 
 namespace godwit::cli {
 
-// What a mount_point becomes. Listeners with the same mount_point have equal ones.
+// An ImportedTenant is the tenant that the import makes of a listener's mount_point. Listeners with
+// the same mount_point get the same tenant.
 struct ImportedTenant {
-  std::string name;  // Empty if the listener has no mount_point.
+  std::string name;  // It is empty if the listener has no mount_point.
   std::string mount;
 
-  // The name of the tenant's listeners. No listener has such a name by default.
+  // Returns the name of the tenant's listeners. No listener has such a name by default.
   [[nodiscard]] std::string listener() const { return "mount-" + name; }
 };
 
