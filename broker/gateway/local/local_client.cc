@@ -69,8 +69,10 @@ void LocalClient::disconnect() {
 
 void LocalClient::refused(const client::Refusal& refusal) {
   using enum mqtt::ReasonCode;
-  // The front explains such a refusal only to a client that has logged in, as that of its tenant.
-  if (!refusal.text.empty() && (refusal.reason == kNotAuthorized || refusal.reason == kBanned)) {
+  // The front explains why a tenant refuses a client that has logged in. It also explains a revoked
+  // certificate, which stays a failed login on a node without tenants.
+  if (gateway_port().settings().tenants != nullptr && !refusal.text.empty() &&
+      (refusal.reason == kNotAuthorized || refusal.reason == kBanned)) {
     return failed(kNotAuthorized, refusal.text);
   }
   failed(refusal.reason == kNotAuthorized ? kBadUserNameOrPassword : refusal.reason, {});
