@@ -127,6 +127,7 @@ enum class Mutant : std::uint32_t {
   kOvertakesOwnLane = 742,       // On a single node, a will or an outbox overtakes the lane.
   kParkedInAnyOrder = 743,       // A returning shard mixes up what different shards have parked.
   kForgetsQos0Queues = 745,      // After a start, no front knows which queues take QoS 0.
+  kStaysDownWithLease = 755,     // The new leader of a lost shard refuses work for a moment.
 };
 
 }  // namespace godwit::shard_server

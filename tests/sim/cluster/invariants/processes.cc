@@ -33,6 +33,17 @@ bool relies_on_routes(const Machine& machine, ShardId shard) {
          machine.server().leases().may_skip(shard, machine.shards().now());
 }
 
+// A front that has the lease accepts a publish, and would have to close its client.
+std::string look_at_down_shards(const Machine& machine) {
+  for (const shard_server::KnownShard& known : machine.shards().known()) {
+    if (known.client().is_down() &&
+        machine.server().leases().may_own(known.id(), machine.shards().now())) {
+      return fmt::format("shard {} is down in spite of a lease", known.id().value());
+    }
+  }
+  return {};
+}
+
 }  // namespace
 
 Bits routes_for(const Machine& machine, std::string_view topic) {
@@ -75,7 +86,8 @@ std::string ProcessInvariants::look(const Machine& machine) {
   } else if (seen.route_to && relies_on_routes(machine, *seen.route_to)) {
     return "its fronts have lost a route";
   }
-  return machine.takes_part() ? look_at_level(machine) + look_at_spread(machine) : "";
+  return look_at_down_shards(machine) +
+         (machine.takes_part() ? look_at_level(machine) + look_at_spread(machine) : "");
 }
 
 std::string ProcessInvariants::look_at_level(const Machine& machine) {

@@ -4,6 +4,7 @@
 // - Its gossip about a node never goes back to an older version (P-20).
 // - No two edge nodes have the same id (P-7).
 // - Its fronts go on knowing a route for the topic `lasting`, from which nobody unsubscribes.
+// - It refuses no work for a shard as down while it has a lease on sessions there.
 // - In a spread cluster it retires only without replicas, keeps nothing of a dropped one, and never
 //   starts with less progress than it has had. A new one gets no shard while its disk is full.
 // - While a planned change is the only trouble, no shard lacks a leader for long, and no node of a
