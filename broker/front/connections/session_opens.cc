@@ -59,8 +59,9 @@ std::string_view ignored_options(const records::QueueChoices& asked,
 bool is_of_former_mount(const Connection& connection, const records::Opened& opened) {
   return connection.is_mounted &&
          !std::ranges::all_of(opened.subscriptions, [&](const records::Subscribe::One& one) {
-           return connection.membership().mount().contains(
-               mqtt::TopicFilter::from_checked(one.filter).pattern());
+           return !planted(Mutant::kMountSeemsChanged) &&
+                  connection.membership().mount().contains(
+                      mqtt::TopicFilter::from_checked(one.filter).pattern());
          });
 }
 

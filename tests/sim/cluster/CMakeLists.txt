@@ -5,8 +5,8 @@ add_testkit(cluster_judge
   MAY_USE base mqtt session membership
   PACKAGES fmt::fmt)
 add_testkit(cluster_features
-  SOURCES features/backup.cc features/connector.cc features/grants.cc features/past.cc
-  MAY_USE client connector testkit)
+  SOURCES features/backup.cc features/connector.cc features/grants.cc features/past.cc features/peers.cc features/tenants.cc
+  MAY_USE client connector tenancy testkit)
 add_testkit(cluster_world
   SOURCES clients/client.cc clients/fleet.cc clients/packet_text.cc
           invariants/members.cc invariants/processes.cc invariants/rest.cc

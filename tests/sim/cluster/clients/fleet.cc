@@ -45,6 +45,10 @@ bool Fleet::act(const Line& line) {
     add_connector(line);
   } else if (line.verb == "past") {
     add_past(line);
+  } else if (line.verb == "tenants") {
+    tenants_.emplace(SimTenants::Setup{history_.plan.seed, line.number("count", 30),
+                                       line.time("every", 100), line.has("steered")},
+                     nodes_for_peers());
   } else if (line.verb == "target" && !parts_.empty()) {
     using enum SimConnector::Target;
     const std::string& how = line.word(0);
@@ -108,6 +112,9 @@ void Fleet::tick() {
   if (past_) {
     past_->tick(history_.now);
   }
+  if (tenants_) {
+    tenants_->tick(history_.now);
+  }
   if (backup_) {
     attend_backup();
   }
@@ -143,20 +150,24 @@ void Fleet::add_connector(const Line& line) {
   history_.connector = {line.word(0), shards, line.has("qos0")};
 }
 
-void Fleet::add_past(const Line& line) {
+Crowd::Nodes Fleet::nodes_for_peers() {
   const auto choose_node = [this](sim::Chance& chance) {
     const Machine* machine = choose(chance);
     return std::pair(machine == nullptr ? nullptr : machine->node.get(),
                      machine == nullptr ? 0 : machine->place);
   };
+  return {choose_node, [this](std::size_t place) { return brokers_.at(place).moves(); },
+          [this](const std::string& text) { trace_.say(history_.now, "{}", text); }};
+}
+
+void Fleet::add_past(const Line& line) {
   past_.emplace(
       SimPast::Setup{history_.plan.seed, history_.plan.placement_key(),
                      static_cast<std::uint8_t>(line.number("parts", 1)),
                      static_cast<std::uint32_t>(line.number("kept")), line.number("count", 40),
                      line.time("every", 100), line.number("size"), line.has("exactly"),
                      history_.plan.line.time("skew")},
-      SimPast::Nodes{choose_node, [this](std::size_t place) { return brokers_.at(place).moves(); },
-                     [this](const std::string& text) { trace_.say(history_.now, "{}", text); }});
+      nodes_for_peers());
 }
 
 void Fleet::attend_connector() {
@@ -233,6 +244,9 @@ void Fleet::node_ends(const Machine& machine) {
   if (past_) {
     past_->process_ended(machine.place);
   }
+  if (tenants_) {
+    tenants_->process_ended(machine.place);
+  }
   if (backup_) {
     backup_->process_ended(machine.place);
   }
@@ -245,11 +259,13 @@ std::string Fleet::look_at_waits() const {
       return client.name() + (client.online() ? " waits for answers" : " is not accepted");
     }
   }
-  // The writer and the readers of the history may need a shard that has no majority. So they must
+  // The clients of the history and of tenants may need a shard that has no majority. So they must
   // finish only after all faults have ended.
-  if (std::string waits = past_ && gathers_at_ == kAll ? past_->look_at_waits() : "";
-      !waits.empty()) {
-    return waits;
+  for (const std::string& waits :
+       {past_ ? past_->look_at_waits() : "", tenants_ ? tenants_->look_at_waits() : ""}) {
+    if (gathers_at_ == kAll && !waits.empty()) {
+      return waits;
+    }
   }
   return std::ranges::all_of(parts_, [](const Part& one) { return one.connector.idle(); })
              ? ""
@@ -258,6 +274,7 @@ std::string Fleet::look_at_waits() const {
 
 void Fleet::close_books(Outcome& verdict) {
   verdict.find("wrong-past", past_ ? past_->complaint() : "");
+  verdict.find("wrong-tenant", tenants_ ? tenants_->complaint() : "");
   for (const Part& part : parts_) {
     history_.connector->stored.insert(part.connector.stored().begin(),
                                       part.connector.stored().end());

@@ -1,11 +1,12 @@
-// The Fleet has the clients, the connector, the past and the backup of a run. It carries out their
-// lines.
+// The Fleet has the clients, the connector, the past, the tenants and the backup of a run. It
+// carries out their lines.
 #pragma once
 
 #include "tests/sim/cluster/clients/client.h"
 #include "tests/sim/cluster/features/backup.h"
 #include "tests/sim/cluster/features/connector.h"
 #include "tests/sim/cluster/features/past.h"
+#include "tests/sim/cluster/features/tenants.h"
 #include "tests/sim/cluster/nodes/brokers.h"
 
 namespace godwit::cluster_sim {
@@ -38,6 +39,7 @@ class Fleet {
   void add_connector(const Line& line);
   void attend_connector();
   void add_past(const Line& line);
+  [[nodiscard]] Crowd::Nodes nodes_for_peers();
   void attend_backup();
   // Returns a node that listens, if possible not at the places `but`. Returns null if there is
   // none.
@@ -60,6 +62,7 @@ class Fleet {
   std::deque<Part> parts_;  // Those of the connector.
   std::optional<SimBackup> backup_;
   std::optional<SimPast> past_;
+  std::optional<SimTenants> tenants_;
   Backup begun_backup_;
 };
 

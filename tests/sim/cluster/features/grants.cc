@@ -9,7 +9,7 @@ std::shared_ptr<const access::Policy> sim_policy(std::string_view extra_rules_fi
   std::string rules(extra_rules_first);
   rules += "\nallow anonymous any #\nallow anonymous subscribe $dead/#\n";
   rules += "allow anonymous any $past/#\nallow anonymous publish $delayed/#\n";
-  rules += "allow anonymous subscribe $history/#\n";
+  rules += "allow anonymous subscribe $history/#\nallow tenant * any #\n";
   const auto policy = access::Policy::parse(rules, "rules");
   if (!policy) {
     throw std::runtime_error(policy.error().front().text);

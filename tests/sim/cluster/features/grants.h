@@ -10,7 +10,7 @@
 namespace godwit::cluster_sim {
 
 // After the extra rules, anonymous clients may do everything and read dead letters. No rule allows
-// a user anything. Throws std::runtime_error if a rule is wrong.
+// a user without a tenant anything. Throws std::runtime_error if a rule is wrong.
 [[nodiscard]] std::shared_ptr<const access::Policy> sim_policy(std::string_view extra_rules_first);
 
 // Gives the user "guest" a grant for everything except receiving t/2. That needs feature level 3.

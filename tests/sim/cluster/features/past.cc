@@ -4,77 +4,20 @@
 
 #include <algorithm>
 #include <map>
-#include <stdexcept>
 
 #include "broker/client/messages/history_message.h"
 #include "broker/mqtt/text/history.h"
 #include "broker/session/session_key.h"
-#include "tests/sim/cluster/features/client_wire.h"
 
 namespace godwit::cluster_sim {
 
 using namespace std::chrono_literals;
 
-class SimPast::Peer : public client::ClientEvents {
- public:
-  Peer(SimPast& past, client::ClientSettings settings)
-      : past_(past), client_(std::move(settings)) {}
-
-  void connect(testkit::FrontWorld& node, std::size_t its_place) {
-    place = its_place;
-    wire_.emplace(node.open(past_.chance_.below(node.thread_count())), client_, *this);
-    client_.connect(past_.now_);
-    begun_ = past_.now_;
-  }
-  void exchange() {
-    wire_->read(past_.now_);
-    if (client_.online()) {
-      act();
-    }
-    if (is_over_ || (!client_.online() && past_.now_ > begun_ + 20s)) {
-      wire_->cut();
-      lose();
-    } else {
-      wire_->write(past_.now_);
-    }
-  }
-  void lose() {
-    client_.lost(*this);
-    wire_.reset();
-    is_over_ = false;
-  }
-  [[nodiscard]] bool has_wire() const { return wire_.has_value(); }
-
-  std::size_t place = 0;
-
- protected:
-  virtual void act() {}
-  void connected(const client::Connected& /*connected*/) override {}
-  void refused(const client::Refusal& /*refusal*/) override { is_over_ = true; }
-  void disconnected(const client::Ending& ending) override {
-    past_.nodes_.say(fmt::format("{} is disconnected with {}", client_.client_id(),
-                                 mqtt::reason_code_name(ending.reason)));
-    is_over_ = true;
-  }
-  void message(const mqtt::Publish& /*message*/) override {}
-  void published(mqtt::PacketId /*id*/, mqtt::ReasonCode /*reason*/) override {}
-  void discarded(mqtt::PacketId /*id*/) override {}
-  void subscribed(mqtt::PacketId /*id*/, ByteView /*reason_codes*/) override {}
-  void unsubscribed(mqtt::PacketId /*id*/, ByteView /*reason_codes*/) override {}
-
-  SimPast& past_;
-  client::Client client_;
-  bool is_over_ = false;
-
- private:
-  std::optional<ClientWire> wire_;
-  Instant begun_;
-};
-
 // At QoS 1 its session is clean, so it resends nothing, and no message may be kept twice.
 class SimPast::Writer final : public Peer {
  public:
-  using Peer::Peer;
+  Writer(SimPast& past, client::ClientSettings settings)
+      : Peer(past.crowd_, std::move(settings)), past_(past) {}
   [[nodiscard]] bool is_done() const {
     return past_.sent_.size() == past_.setup_.count && open_.empty();
   }
@@ -82,36 +25,37 @@ class SimPast::Writer final : public Peer {
  private:
   void act() override {
     const Setup& setup = past_.setup_;
-    if (past_.sent_.size() == setup.count || past_.now_ < next_ || open_.size() >= 8) {
+    if (past_.sent_.size() == setup.count || crowd_.now < next_ || open_.size() >= 8) {
       return;
     }
-    next_ = past_.now_ + setup.every;
-    const bool is_delayed = past_.chance_.one_in(3);
-    const std::chrono::seconds delay(is_delayed ? static_cast<int>(past_.chance_.below(4)) : -1);
-    const std::string topic = fmt::format("$past/{}", past_.chance_.below(4));
+    next_ = crowd_.now + setup.every;
+    const bool is_delayed = crowd_.chance.one_in(3);
+    const std::chrono::seconds delay(is_delayed ? static_cast<int>(crowd_.chance.below(4)) : -1);
+    const std::string topic = fmt::format("$past/{}", crowd_.chance.below(4));
     const std::string to = is_delayed ? fmt::format("$delayed/{}/{}", delay.count(), topic) : topic;
     std::string payload = fmt::format("{} ", past_.sent_.size());
-    payload.append(past_.chance_.one_in(4) ? setup.payload_bytes : 0, 'x');
+    payload.append(crowd_.chance.one_in(4) ? setup.payload_bytes : 0, 'x');
     const auto id = client_.publish(
         {.topic = mqtt::TopicName::from_checked(to),
          .payload = as_bytes(payload),
          .qos = setup.is_exactly_once ? mqtt::Qos::kExactlyOnce : mqtt::Qos::kAtLeastOnce},
-        past_.now_);
+        crowd_.now);
     if (id) {
-      past_.nodes_.say(
-          fmt::format("the past gets {} on {} at node {}", past_.sent_.size(), to, place));
+      crowd_.nodes.say(
+          fmt::format("the past gets {} on {} at node {}", past_.sent_.size(), to, place_));
       open_[*id] = past_.sent_.size();
-      past_.sent_.push_back({topic, delay, past_.now_});
+      past_.sent_.push_back({topic, delay, crowd_.now});
     }
   }
   void published(mqtt::PacketId id, mqtt::ReasonCode reason) override {
     const std::size_t number = open_.extract(id).mapped();
-    past_.nodes_.say(
+    crowd_.nodes.say(
         fmt::format("the past has the answer {} for {}", mqtt::reason_code_name(reason), number));
-    past_.sent_.at(number).acknowledged = mqtt::is_error(reason) ? kNever : past_.now_;
+    past_.sent_.at(number).acknowledged = mqtt::is_error(reason) ? kNever : crowd_.now;
   }
   void discarded(mqtt::PacketId id) override { open_.erase(id); }
 
+  SimPast& past_;
   std::map<mqtt::PacketId, std::size_t> open_;
   Instant next_ = Instant::min();
 };
@@ -125,9 +69,10 @@ class SimPast::Reader final : public Peer {
   };
 
   Reader(SimPast& past, std::string its_filter)
-      : Peer(past, {.client_id = "past-reader-" + its_filter.substr(its_filter.size() - 1),
-                    .keep_alive_seconds = 0}),
-        filter(std::move(its_filter)) {}
+      : Peer(past.crowd_, {.client_id = "past-reader-" + its_filter.substr(its_filter.size() - 1),
+                           .keep_alive_seconds = 0}),
+        filter(std::move(its_filter)),
+        past_(past) {}
 
   const std::string filter;
   std::vector<Got> got;
@@ -136,16 +81,16 @@ class SimPast::Reader final : public Peer {
 
  private:
   void connected(const client::Connected& /*connected*/) override {
-    asked_ = past_.now_;
+    asked_ = crowd_.now;
     has_end_ = false;
     const std::string text = fmt::format("{}sim-past/{}/{}", mqtt::kHistoryPrefix, start_, filter);
     const mqtt::FilterRequest request{mqtt::TopicFilter::from_checked(text), {}};
-    is_over_ = !client_.subscribe({&request, 1}, 0, past_.now_, client::properties_for_marks());
+    is_over_ = !client_.subscribe({&request, 1}, 0, crowd_.now, client::properties_for_marks());
   }
   // It moves now and then, and so learns anew where the end is.
   void act() override {
     is_over_ =
-        is_over_ || past_.now_ > asked_ + (has_end_ ? 1s : 15s) + past_.chance_.below(60) * 1s;
+        is_over_ || crowd_.now > asked_ + (has_end_ ? 1s : 15s) + crowd_.chance.below(60) * 1s;
   }
   void subscribed(mqtt::PacketId /*id*/, ByteView reason_codes) override {
     if (const auto code = static_cast<mqtt::ReasonCode>(reason_codes.front());
@@ -172,8 +117,8 @@ class SimPast::Reader final : public Peer {
     start_ = message.position;
     if (message.original) {
       got.push_back(
-          {std::stoul(std::string(as_text(message.original->payload))), past_.now_, stretch_});
-      past_.nodes_.say(
+          {std::stoul(std::string(as_text(message.original->payload))), crowd_.now, stretch_});
+      crowd_.nodes.say(
           fmt::format("{} reads {} before {}", client_.client_id(), got.back().number, start_));
     } else if (message.is_end) {
       has_end_ = true;
@@ -181,13 +126,15 @@ class SimPast::Reader final : public Peer {
     }
   }
 
+  SimPast& past_;
   std::string start_ = "first";
   std::size_t stretch_ = 0;
   Instant asked_;
   bool has_end_ = false;
 };
 
-SimPast::SimPast(const Setup& setup, Nodes nodes) : setup_(setup), nodes_(std::move(nodes)) {
+SimPast::SimPast(const Setup& setup, Crowd::Nodes nodes)
+    : setup_(setup), crowd_{std::move(nodes), sim::Chance(setup.seed)} {
   connector::Definition definition{
       .name = "sim-past", .kind = connector::Kind::kHistory, .out = {"$past/#"}};
   definition.queue_messages_max =
@@ -215,40 +162,25 @@ SimPast::SimPast(const Setup& setup, Nodes nodes) : setup_(setup), nodes_(std::m
 
 SimPast::~SimPast() = default;
 
-void SimPast::attend(Peer& peer) {
-  if (!peer.has_wire() && chance_.one_in(5)) {
-    try {
-      if (const auto [node, place] = nodes_.choose(chance_); node != nullptr) {
-        peer.connect(*node, place);
-      }
-    } catch (const std::runtime_error&) {
-      return;  // The node is stopping.
-    }
-  }
-  if (peer.has_wire() && nodes_.moves(peer.place)) {
-    peer.exchange();
-  }
-}
-
 void SimPast::tick(Instant now) {
-  now_ = now;
+  crowd_.now = now;
   for (auto& [keeper, place] : keepers_) {
-    if (!keeper.connected() && chance_.one_in(10)) {
-      if (const auto chosen = nodes_.choose(chance_); chosen.first != nullptr) {
+    if (!keeper.connected() && crowd_.chance.one_in(10)) {
+      if (const auto chosen = crowd_.nodes.choose(crowd_.chance); chosen.first != nullptr) {
         place = chosen.second;
         keeper.start(*chosen.first);
-        nodes_.say(fmt::format("{} starts at node {}", keeper.client_id(), place));
+        crowd_.nodes.say(fmt::format("{} starts at node {}", keeper.client_id(), place));
       }
     }
-    if (nodes_.moves(place)) {
+    if (crowd_.nodes.moves(place)) {
       keeper.exchange();
     }
   }
   is_kept_ = is_kept_ || std::ranges::all_of(
                              keepers_, [](const auto& one) { return one.first.is_subscribed(); });
   if (is_kept_) {
-    attend(*writer_);
-    std::ranges::for_each(readers_, [this](const auto& one) { attend(*one); });
+    writer_->attend();
+    std::ranges::for_each(readers_, [](const auto& one) { one->attend(); });
   }
 }
 
@@ -258,12 +190,8 @@ void SimPast::process_ended(std::size_t place) {
       keeper.process_ended();
     }
   }
-  for (Peer* peer :
-       std::initializer_list<Peer*>{writer_.get(), readers_[0].get(), readers_[1].get()}) {
-    if (peer->has_wire() && peer->place == place) {
-      peer->lose();
-    }
-  }
+  writer_->process_ended(place);
+  std::ranges::for_each(readers_, [&](const auto& one) { one->process_ended(place); });
 }
 
 std::string SimPast::look_at_waits() const {

@@ -4,12 +4,12 @@
 #pragma once
 
 #include <deque>
-#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
 
 #include "tests/sim/cluster/features/connector.h"
+#include "tests/sim/cluster/features/peers.h"
 
 namespace godwit::cluster_sim {
 
@@ -26,14 +26,8 @@ class SimPast {
     bool is_exactly_once = false;
     Duration skew{};  // A wall clock may be so wrong.
   };
-  struct Nodes {
-    // Returns a node that listens, with its place, or null.
-    std::function<std::pair<testkit::FrontWorld*, std::size_t>(sim::Chance&)> choose;
-    std::function<bool(std::size_t place)> moves;
-    std::function<void(const std::string&)> say;
-  };
 
-  SimPast(const Setup& setup, Nodes nodes);
+  SimPast(const Setup& setup, Crowd::Nodes nodes);
   ~SimPast();
 
   void tick(Instant now);
@@ -50,17 +44,13 @@ class SimPast {
     Instant at;
     Instant acknowledged = kNever;
   };
-  class Peer;
   class Writer;
   class Reader;
 
-  void attend(Peer& peer);
   [[nodiscard]] std::string complaint_about(const Reader& reader) const;
 
   const Setup setup_;
-  const Nodes nodes_;
-  sim::Chance chance_{setup_.seed};
-  Instant now_;
+  Crowd crowd_;
   std::deque<std::pair<SimConnector, std::size_t>> keepers_;  // Each has the place of its node.
   bool is_kept_ = false;
   std::vector<Sent> sent_;  // The index is in the payload.

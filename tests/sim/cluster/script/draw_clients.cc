@@ -35,6 +35,11 @@ class Traffic {
     if (has_level_4_ && draft_.one_in(5)) {
       add_past();
     }
+    if (has_level_4_ && draft_.one_in(6)) {
+      draft_.add(opening_, "tenants")
+          .with("every", 1 + draft_.length / 30)
+          .with("steered", draft_.maybe(2));
+    }
   }
 
  private:
