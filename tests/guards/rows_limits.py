@@ -1,6 +1,7 @@
 """How much a client may send and hold: limits, queues, rates and quotas."""
 
 import contextlib
+import itertools
 import time
 
 from kit.broker import table
@@ -116,20 +117,22 @@ def bytes_of_retained_messages(cell):
     check_retained(cell, 2, sites.RETAINED_BYTES // 3 + 1)
 
 
-def absent_reader(cell, login, way=None):
+def absent_reader(cell, login, way=None, topic=None):
+    """`topic` is the name that a tenant's client has for `cell.topic`."""
     reader = cell.client(login, way)
-    reader.subscribe(cell.topic, durable=True)
+    reader.subscribe(topic or cell.topic, durable=True)
     reader.leave()
     if reader.KIND == "http":  # The gateway would read ahead for another minute.
-        cell.site.api("POST", "clients", f"$http/{login.user}/{login.client_id}", "disconnect")
+        prefix = f"$tenant/{cell.name}/" if topic else ""
+        cell.site.api("POST", "clients", f"{prefix}$http/{login.user}/{login.client_id}", "disconnect")
     cell.wait(lambda: not cell.site.ids("clients", login.user), "the absence of the reader")
     return reader
 
 
-def check_queue(cell, login, room, size=0):
-    reader = absent_reader(cell, login)
+def check_queue(cell, login, room, size=0, topic=None):
+    reader = absent_reader(cell, login, topic=topic)
     payloads = [cell.witness.say(cell.topic, size) for _ in range(room + 2)]
-    reader.subscribe(cell.topic, durable=True)
+    reader.subscribe(topic or cell.topic, durable=True)
     cell.assertEqual(payloads.index(reader.take()), 2)
 
 
@@ -178,7 +181,7 @@ def queue_that_refuses_for_hidden_topics(cell):
     cell.refused(cell.client(cell.login(roles=["refusing"])).subscribe, f"open/{cell.name}/+", durable=True)
 
 
-def check_pace(cell, logins, **fields):
+def check_pace(cell, logins, burst=1, **fields):
     """The clients take turns, and repeat what is refused. Only a lower bound of time is judged."""
     def brakes():
         return sum(map(cell.site.node.metric, ("godwit_rate_delays_total", "godwit_rate_refusals_total")))
@@ -191,7 +194,7 @@ def check_pace(cell, logins, **fields):
 
     def one_round():
         began = time.monotonic()
-        for client in clients * (4 // len(clients)):
+        for client in itertools.islice(itertools.cycle(clients), burst + 3):
             cell.wait(lambda: publish(client), "a message within the rate")
         cell.assertGreater(time.monotonic() - began, 2 / PER_SECOND)
         return brakes() > before

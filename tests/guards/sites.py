@@ -37,6 +37,7 @@ USUAL = (table("limits", connect_packet_size_max=CONNECT_BYTES, client_id_bytes_
          + table("[queue]", user="small-*", messages_max=SMALL_QUEUE)
          + table("[queue]", client_id="short-*", messages_max=SMALL_QUEUE)
          + table("[queue]", listener="small", messages_max=SMALL_QUEUE)
+         + table("[queue]", tenant="tight-*", messages_max=SMALL_QUEUE)
          + table("[queue]", role="light", bytes_max=4096)
          + table("[queue]", role="refusing", messages_max=SMALL_QUEUE, when_full="refuse")
          + table("[queue]", role="mourning", dead_letters=True))

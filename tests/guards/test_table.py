@@ -7,16 +7,15 @@ import unittest
 
 from kit.broker import TOP
 
-from guards import rows_limits, rows_logins, rows_rules  # noqa: F401 (They fill ROWS.)
+from guards import rows_limits, rows_logins, rows_rules, rows_tenants  # noqa: F401 (They fill ROWS.)
 from guards.sites import NARROW, USUAL, Site
 from guards.table import COLUMNS, ONLY_PUBLISHED, ROWS, RUN, Cell, Exempt
 
-SECTIONS = ("limits", "access", "rate", "queue", "flapping")
+SECTIONS = ("limits", "access", "rate", "queue", "flapping", "tenant", "tenants")
 WITHOUT_A_ROW = {
     "access.authentication_threads": "It refuses nobody.",
     "queue.queue_qos0": "It refuses nobody. What enters a queue by it is judged as any other message there.",
-    "rate.tenant queue.tenant": "They select the clients of a tenant, and these nodes have none. tests/clients/tenants has them, over MQTT.",
-    "limits.retained_cache_bytes": "It refuses nobody.",
+    "limits.retained_cache_bytes tenants.series_max": "It refuses nobody.",
     "limits.history_readers_max": "tests/connectors/test_history.py has it. It counts subscriptions, however they come in.",
     "limits.authentication_queue_max": "It is the former name of limits.waiting_logins_max.",
     "limits.keep_alive_seconds_max limits.receive_maximum limits.send_window_max limits.topic_alias_maximum limits.topic_alias_bytes_max":
