@@ -1,5 +1,6 @@
 """Certificates as fleets use them: ignored user names, bound client ids, revocation and bans."""
 
+import contextlib
 import json
 import pathlib
 import ssl
@@ -169,17 +170,40 @@ class Revocation(CertificateTest):
         for _ in range(SLOTS_PER_TURN):
             self.assertEqual(self.enterContext(RawClient(self.broker.port)).connect().reason, 0)
         last = self.device(self.lost)
+        with self.in_handshake(self.port, mqtt.Connect("slow").encode()):
+            self.revoke(self.lost)
+            self.assert_expelled(last)
+        self.broker.wait_for_event("connect_refused", client="slow", detail="the certificate is revoked")
+
+    def test_a_certificate_that_is_revoked_in_its_handshake_is_a_failed_login_over_http(self):
+        for tables in ("", table("[tenant]", name="acme", user="acme-*")):
+            with self.subTest(tables):
+                self.lost = self.authority.issue_client(f"lost{len(tables)}")
+                self.start(self.mutual(), self.mutual("https"), tables)
+                request = b"POST /v1/topics/open/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0\r\n\r\n"
+                with self.in_handshake(self.broker.ports_of("https_door")[0], request) as (slow, plain):
+                    self.revoke(self.lost)
+                self.assertRegex(self.first_answer(slow, plain), b"^HTTP/1.1 401 ")
+
+    @contextlib.contextmanager
+    def in_handshake(self, port, first_bytes):
+        """Holds back the lost certificate during the block, and then sends it with these bytes."""
         slow = tls_client.ByHand(tls_client.context(self.authority, self.lost, version=ssl.TLSVersion.TLSv1_3))
-        plain = self.enterContext(tls_client.plain_socket(self.port))
+        plain = self.enterContext(tls_client.plain_socket(port))
         plain.sendall(slow.begin())
         held = b""
         while not slow.done:
             held += slow.step(plain.recv(65536))
-        self.revoke(self.lost)
-        self.assert_expelled(last)
-        slow.tls.write(mqtt.Connect("slow").encode())
+        yield slow, plain
+        slow.tls.write(first_bytes)
         plain.sendall(held + slow.step(b""))
-        self.broker.wait_for_event("connect_refused", client="slow", detail="the certificate is revoked")
+
+    def first_answer(self, slow, plain):
+        while received := plain.recv(65536):
+            slow.step(received)
+            with contextlib.suppress(ssl.SSLWantReadError):
+                return slow.tls.read()
+        return b""
 
 
 class Bans(CertificateTest):

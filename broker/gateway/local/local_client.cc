@@ -3,6 +3,8 @@
 #include <utility>
 #include <vector>
 
+#include "broker/front/connections/ownership/proven_names.h"
+
 namespace godwit::gateway {
 
 LocalClient::LocalClient(Needs needs)
@@ -70,8 +72,9 @@ void LocalClient::disconnect() {
 void LocalClient::refused(const client::Refusal& refusal) {
   using enum mqtt::ReasonCode;
   // The front explains why a tenant refuses a client that has logged in. It also explains a revoked
-  // certificate, which stays a failed login on a node without tenants.
+  // certificate, but that is a failed login.
   if (gateway_port().settings().tenants != nullptr && !refusal.text.empty() &&
+      refusal.text != front::kCertificateIsRevoked &&
       (refusal.reason == kNotAuthorized || refusal.reason == kBanned)) {
     return failed(kNotAuthorized, refusal.text);
   }
