@@ -122,7 +122,7 @@ ROOMS = {
     "cli": Room(
         "broker/cli",
         ("os", "mqtt", "access", "crypto", "client", "http", "net", "admin", "rocksdb", "membership", "shard_server", "peer",
-         "config", "node", "child", "connector"),
+         "config", "node", "child", "connector", "tenancy"),
         ("cli11", "nlohmann"),
         pure=False,
     ),

@@ -38,7 +38,7 @@ add_room(cli
           serve/serve.h
           users/passwd.h users/token.h
   MAY_USE base os mqtt access crypto client http net admin rocksdb membership shard_server peer config node
-          connector
+          connector tenancy
   PACKAGES CLI11::CLI11 fmt::fmt nlohmann_json::nlohmann_json)
 
 # A source belongs to the first batch that names it or its folder.

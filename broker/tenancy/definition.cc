@@ -11,12 +11,14 @@ bool is_letter_or_digit(char one) {
   return (one >= 'a' && one <= 'z') || (one >= 'A' && one <= 'Z') || (one >= '0' && one <= '9');
 }
 
+}  // namespace
+
 std::string_view flaw_of_mount(std::string_view mount) {
   if (mount.size() > kMountBytesMax) {
     return "must have at most 256 bytes";
   }
   if (mqtt::TopicName::check(mount, {.topic_levels_max = UINT16_MAX})) {
-    return "must be a topic, without + and #";
+    return "must be a topic in UTF-8, without + and #";
   }
   if (!mount.ends_with('/')) {
     return "must end in /, or acme would be the beginning of acme2";
@@ -32,8 +34,6 @@ std::string_view flaw_of_mount(std::string_view mount) {
   }
   return {};
 }
-
-}  // namespace
 
 std::string Definition::root() const {
   std::string whole = full_mount();

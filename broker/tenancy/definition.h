@@ -67,6 +67,8 @@ struct Flaw {
   std::string_view option;
   std::string_view text;  // It completes a sentence that begins with the option.
 };
+// Returns the text of a Flaw, or an empty one.
+[[nodiscard]] std::string_view flaw_of_mount(std::string_view mount);
 [[nodiscard]] std::optional<Flaw> flaw_of(const Definition& definition);
 
 }  // namespace godwit::tenancy

@@ -118,7 +118,7 @@ Outcome<std::string> Call::filter_in_tenant() const {
   const std::shared_ptr<const tenancy::Tenants> tenants = host().access()->tenants;
   const tenancy::Tenant* tenant = tenants->find(text("tenant"));
   if (tenant == nullptr) {
-    return problem(kNotFound, "No tenant has this name.");
+    return problem(kNotFound, std::string(kNoSuchTenant));
   }
   // A # right behind the root would also match the level above it.
   return tenant->root + (text("filter").empty() || text("filter") == "#" ? "+/#" : text("filter"));

@@ -190,6 +190,7 @@ inline constexpr Parameter kNodeParameter{.name = "node",
                                           .help = "Only the node with this address"};
 inline constexpr Parameter kTenantParameter{
     .name = "tenant", .help = "Only those of this tenant", .max = tenancy::kNameBytesMax};
+inline constexpr std::string_view kNoSuchTenant = "No tenant has this name.";
 inline constexpr Parameter kPayloadBytesParameter{.name = "payload_bytes",
                                                   .type = Parameter::Type::kNumber,
                                                   .help = "The most bytes to show of each payload",

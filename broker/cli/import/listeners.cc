@@ -8,31 +8,22 @@
 #include "broker/config/address.h"
 #include "broker/config/files/loaded.h"
 #include "broker/config/sources/value.h"
+#include "broker/tenancy/definition.h"
 
 namespace godwit::cli {
 namespace {
 
 tl::unexpected<Error> cannot_listen(std::string_view why) { return fail(Error{std::string(why)}); }
 
-constexpr std::size_t kImportedMountBytesMax = 256;
 // The listener's name has at most 48 characters, of which `mount-` and a number take some.
 constexpr std::size_t kImportedTenantStemBytesMax = 36;
 
-// Returns why a tenant cannot have this mount, or an empty text.
-std::string_view flaw_of_mount_point(std::string_view mount) {
-  if (mount.find_first_of("+#") != std::string_view::npos) {
-    return "has a wildcard";
+// Returns the rule for the mounts of tenants that this one breaks, or an empty text.
+std::string_view flaw_of_mount_point(const std::string& mount) {
+  if (mount.find('%') != std::string::npos) {
+    return "takes a % for the beginning of a placeholder";
   }
-  if (mount.find('%') != std::string_view::npos) {
-    return "has a %, which begins a placeholder in Godwit";
-  }
-  if (mount.starts_with('$')) {
-    return "begins with $";
-  }
-  if (mount.size() > kImportedMountBytesMax) {
-    return "is longer than 256 bytes";
-  }
-  return mount.ends_with('/') ? "" : "does not end in /";
+  return tenancy::flaw_of_mount(mount);
 }
 
 // Joins the letters and digits of the mount with `-`, and adds a number if the name is taken.
@@ -161,7 +152,7 @@ class ListenerTranslator {
     const std::string& mount = line->value;
     if (const std::string_view flaw = flaw_of_mount_point(mount); !flaw.empty()) {
       return cannot_listen(
-          fmt::format("its mount_point {}, so it cannot be the mount of a tenant", flaw));
+          fmt::format("its mount_point cannot be the mount of a tenant, which {}", flaw));
     }
     listener_.tenant = {tenant_name_of_mount(mount, tenants_), mount};
     for (const ImportedTenant& other : tenants_) {

@@ -201,9 +201,8 @@ Outcome Delivery::deliver_at_most_once(Connection& connection, const Grant& gran
   if (const auto why = lack_of_room(connection)) {
     return drop(connection, layouts.publish().topic, *why);
   }
-  DeliveryFlags flags{.qos = Qos::kAtMostOnce,
-                      .retain = grant.retain,
-                      .tailoring = {.subscription_identifiers = grant.identifiers}};
+  DeliveryFlags flags = flags_of(grant);
+  flags.qos = Qos::kAtMostOnce;
   PublishLayouts* const shown = prepare(connection, layouts, flags);
   if (shown == nullptr) {
     return cannot(connection, layouts.publish().topic, unfit_, grant);

@@ -143,10 +143,14 @@ TEST_F(Import, requires_a_tenant_if_every_listener_has_a_mount_point) {
 
 TEST_F(Import, leaves_out_a_listener_whose_mount_point_no_tenant_can_have) {
   const std::vector<std::pair<std::string, std::string>> causes = {
-      {"x", "does not end in /"}, {"$x/", "begins with $"},
-      {"x/+/", "wildcard"},       {"x/ # remark/", "wildcard"},
-      {"x/%c/", "placeholder"},   {std::string(256, 'x') + '/', "longer than 256"},
-      {"a/", "nested"},           {"a/b/c/", "nested"},
+      {"x", "must end in /"},
+      {"$x/", "must not begin with $"},
+      {"x/+/", "without + and #"},
+      {"x/ # remark/", "without + and #"},
+      {"x/%c/", "placeholder"},
+      {std::string(256, 'x') + '/', "at most 256 bytes"},
+      {"a/", "nested"},
+      {"a/b/c/", "nested"},
       {"x\xFF/", "UTF-8"}};
   for (const auto& [mount, cause] : causes) {
     SCOPED_TRACE(mount);

@@ -36,8 +36,6 @@ struct Fields<ShownTenant> {
 
 namespace {
 
-constexpr std::string_view kNoSuchTenant = "No tenant has this name.";
-
 TenantFacts facts_of_tenant(const tenancy::Tenant& tenant) {
   const tenancy::Definition& its = tenant.definition;
   return {its.name,
