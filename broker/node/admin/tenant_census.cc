@@ -6,6 +6,10 @@
 namespace godwit::node {
 namespace {
 
+// A former leader keeps its count until every node has heard that of the next one. Otherwise a
+// tenant could make the shard's sessions a second time, and would keep them.
+constexpr Duration kFormerCountTime = std::chrono::seconds(5);
+
 std::uint32_t count_in(const shard::TenantSessions::Counts& counts, const std::string& name) {
   const auto found = counts.find(name);
   return found == counts.end() ? 0 : found->second;
@@ -51,6 +55,11 @@ void TenantCensus::look(shard_server::LocalShards& shards,
     }
   }
   for (auto& [id, led] : former) {
+    led.kept_until = std::min(led.kept_until, shards.now() + kFormerCountTime);
+    if (!led_.contains(id) && shards.now() < led.kept_until) {
+      led_.emplace(id, std::move(led));
+      continue;
+    }
     while (!led.counts.empty()) {
       set(led.counts, std::string(led.counts.begin()->first), 0);
     }

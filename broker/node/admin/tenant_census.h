@@ -1,5 +1,5 @@
 // The TenantCensus counts the persistent sessions of each tenant in the shards that this node
-// leads. Its work follows the sessions that have come and gone.
+// leads, or has just led. Its work follows the sessions that have come and gone.
 //
 // Thread: the shard server's.
 #pragma once
@@ -27,6 +27,7 @@ class TenantCensus {
   struct Led {
     raft::Term term;
     Counts counts;
+    Instant kept_until = kNever;  // It is set when the node no longer leads the shard.
   };
 
   void set(Counts& of_shard, const std::string& name, std::uint32_t count);

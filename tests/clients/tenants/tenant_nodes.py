@@ -24,6 +24,7 @@ LOGINS = authenticator("fleet", "jwt", issuer=ISSUER, audience=AUDIENCE, secret_
 THREADS = 'io_threads = 3\nconnection_placement = "spread"\n'
 WITH_EDGE = NODES + 1
 AT_ONCE = 200
+TENANT_LEVEL = 4
 
 
 def tenant(name, **options):
@@ -58,9 +59,19 @@ class TenantNodes(Godwit):
     def apply(self, tables="", **options):
         self.reload(self.file(tables, **options))
 
-    def start(self):
+    def start(self, meanwhile=lambda: None):
+        """Returns when no shard is about to change its leader, which would count its sessions twice."""
+        def is_at_rest():
+            meanwhile()
+            leaders = self.admins[0].column("leader", "/shards")
+            led = [leaders.count(node.address) for node in self.nodes[:NODES]]
+            return (sum(led) == len(leaders) and max(led) - min(led) <= 1
+                    and all(node.metric("godwit_cluster_level") >= TENANT_LEVEL for node in self.nodes))
+
         super().start()
         self.admins = [Admin(node.ports.http, None) for node in self.nodes]
+        if len(self.nodes) > 1:
+            self.wait(is_at_rest, "the feature level of tenants, and even leaders")
         return self
 
     def stop(self):

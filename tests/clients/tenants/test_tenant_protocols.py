@@ -280,7 +280,8 @@ class Backend:
 
     def test_a_connector_sees_and_writes_full_topics(self):
         readers = self.both("reader", "seen")
-        self.cluster.wait(lambda: self.cluster.admin.column("name", "/connectors") == ["alarms", "week"], "the connectors")
+        for tenant in readers:
+            self.cluster.wait(lambda: self.cluster.admin.items("/subscribers", topic=tenant.mount + "alarm"), "the connector")
         self.publish_own("alarm")
         for tenant, reader in readers.items():
             self.assertEqual(pairs_of([reader.receive_message()]), [("seen", f"{tenant.mount}alarm".encode())])
