@@ -367,4 +367,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The tenant {{ $labels.tenant }} uses {{ $value }} % of a quota"
-          action: "`godwit ctl tenants show NAME` says whether it is that of connections, sessions or retained bytes. Raise it, or tell the customer."
+          action: "`godwit ctl tenants show NAME` says whether it is that of connections, sessions or retained bytes. Raise it, or tell the customer. For $other, `godwit ctl tenants list` finds the tenant."

@@ -15,6 +15,10 @@ constexpr Duration kContinuationTime = kChangeTime + std::chrono::seconds(5);
 constexpr Duration kRelayTime = kContinuationTime + std::chrono::seconds(4);
 
 Outcome<Response> respond_here(Call& call, const Route& route) {
+  // A node of 0.3.0 would ignore the argument, and list the clients of no tenant.
+  if (!call.text("tenant").empty() && !call.host().has(membership::Feature::kTenants)) {
+    return problem(kRefused, describe_lack(membership::Feature::kTenants));
+  }
   const Outcome<void> may_begin = call.catch_up(route);
   return may_begin ? route.handler->respond(call) : fail(may_begin.error());
 }

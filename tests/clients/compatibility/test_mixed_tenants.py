@@ -33,6 +33,8 @@ class Tenants(LevelTest):
             self.assertIn("feature level 4", self.wait_for_event(first, "connect_refused", client=client_id)["detail"])
             refused = define()
             self.assertEqual((refused.returncode, "feature level 4" in refused.stderr), (1, True), refused.stderr)
+            for listing in ("/clients", "/sessions", "/groups"):
+                self.assertIn("feature level 4", self.admin_at(first).problem("GET", listing, tenant="acme").detail)
             self.expect_level(3)
 
         self.expect_hint(first)

@@ -147,6 +147,13 @@ class PageTenantsTest(WithPage, AdminOfOne):
         page.do("Remove", "Forget the tenant too, so that it keeps no client out", {word: "acme"}, "Remove", "Close")
         page.expect("No such tenant")
 
+    def test_a_removal_names_all_that_it_erases(self):
+        self.begin()
+        self.admin.call("PUT", ONE, name="acme", listener="ws", mount="site/%c/data/")
+        self.visit("tenants/acme")
+        self.page.click("Remove")
+        self.page.expect("below site/ are erased", within="dialog")
+
 
 if __name__ == "__main__":
     unittest.main()

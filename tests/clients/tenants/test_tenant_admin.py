@@ -201,6 +201,17 @@ class Steering:
 class OneNode(Steering, DataTest):
     BASE = THREADS + FEATURES
 
+    def test_set_says_why_a_tenant_takes_no_client(self):
+        def message(**selectors):
+            return self.admin.call("PUT", TENANT, name="doubtful", **selectors)["message"]
+
+        self.assertRegex(message(user="doubtful-*", listener="t*"), "^The tenant is in force. Warning: tenants.required")
+        self.assertIn("no listener of this node", message(user="doubtful-*", listener="typo"))
+        self.assertIn("an ordinary character", message(user="*-doubtful"))
+        self.ctl("tenants", "suspend", "doubtful").check_returncode()
+        self.assertIn("stays suspended", message(user="doubtful-*"))
+        self.assertEqual(self.answer("doubtful"), BANNED)
+
     def test_a_forgotten_tenant_leaves_nothing_to_one_of_its_name_or_its_mount(self):
         for name, successor in (("first", "first"), ("second", "heir")):
             with self.subTest(successor):

@@ -142,6 +142,29 @@ Outcome<tenancy::Definition> definition_to_set(const Call& call, const std::stri
   return wanted;
 }
 
+// Other nodes may have other listeners, so a selector that seems to take nobody is not refused.
+std::string describe_set(const Call& call, const tenancy::Definition& its) {
+  const std::shared_ptr<const AccessState> state = call.host().access();
+  std::string text = state->stored.is_suspended(its.name)
+                         ? "The tenant is changed, and stays suspended."
+                         : "The tenant is in force.";
+  const auto is_taken = [&](const ListenerFacts& one) {
+    return access::fits_pattern(one.name, its.listener);
+  };
+  if (std::ranges::none_of(call.host().listeners(), is_taken) && !its.listener.empty()) {
+    text += " Warning: no listener of this node has the name that `listener` asks for.";
+  }
+  if (its.user.find('*') < its.user.size() - 1) {
+    text += " Warning: a * in `user` is an ordinary character, unless it is the last.";
+  }
+  if (!state->tenants->options().required) {
+    text +=
+        " Warning: tenants.required is off, so a client without a tenant sees its topics, as far "
+        "as the rules allow.";
+  }
+  return text;
+}
+
 Outcome<Done> set_tenant(const Call& call) {
   const auto name = tenant_name_of(call);
   Outcome<void> allowed = name ? call.require(membership::Feature::kTenants) : fail(name.error());
@@ -152,11 +175,7 @@ Outcome<Done> set_tenant(const Call& call) {
   if (!definition) {
     return fail(definition.error());
   }
-  return store_tenant(call, *definition, tenancy::State::kActive,
-                      tenants->options().required
-                          ? "The tenant is in force."
-                          : "The tenant is in force. Warning: tenants.required is off, so a client "
-                            "without a tenant sees its topics, as far as the rules allow.");
+  return store_tenant(call, *definition, tenancy::State::kActive, describe_set(call, *definition));
 }
 
 template <bool Suspends>

@@ -97,7 +97,7 @@ const forget_box = () => checkbox('Forget the tenant too, so that it keeps no cl
 /** @param {Api.Tenant} tenant */
 const tenant_removal_button = ({name, mount}) => dialog_button('Remove', 'all', {
   text: ['The clients of ', code(name), ' are kept out. Its sessions with their queues, and all ',
-    'retained and delayed messages below ', code(mount), ' are erased.'],
+    'retained and delayed messages below ', code(mount.split('%')[0]), ' are erased.'],
   is_destructive: true,
   word: name,
   fields: forget_box,
