@@ -221,17 +221,22 @@ void LeaseExchange::confirm(ShardId shard, std::optional<records::Attachment> at
                             Instant now) {
   if (const auto confirmed = shards_.core(shard).quorum_confirmed_at(); confirmed && attachment) {
     held_.leads(shard, *attachment, *confirmed, now);
+    if (!planted(Mutant::kStaysDownWithLease)) {
+      end_down_if_leased(shard);
+    }
+  }
+}
+
+// A front that gets the lease accepts publishes for the shard, so they must not be refused here.
+void LeaseExchange::end_down_if_leased(ShardId shard) {
+  if (std::as_const(shards_).known().at(shard).client().is_down() &&
+      held_.may_own(shard, shards_.now())) {
+    shards_.known().at(shard).client().set_down(false, router_.to_fronts());
   }
 }
 
 void LeaseExchange::tell_fronts() {
   for (const records::LeaseState& lease : held_.take_news()) {
-    // With this lease a front accepts publishes for the shard, so they must not be refused here.
-    if (shards_.now() < lease.owns_sessions_until &&
-        std::as_const(shards_).known().at(lease.shard).client().is_down() &&
-        !(planted(Mutant::kStaysDownWithLease) && shards_.leadership(lease.shard) != nullptr)) {
-      shards_.known().at(lease.shard).client().set_down(false, router_.to_fronts());
-    }
     router_.to_fronts().tell_every(shards_.identity().thread_count, lease);
   }
 }
@@ -339,6 +344,7 @@ void LeaseExchange::hear(NodeId from, const records::Lease& lease) {
   }
   known->hear(lease, held_.asked_at(from, lease.request), shards_.now());
   held_.renewed(from, lease, shards_.now());
+  end_down_if_leased(lease.shard);
   // The next entry may not come soon, so check now whether the lease on routes is valid.
   held_.knows(lease.shard, known->applied());
   if (known->client().leader() == from) {

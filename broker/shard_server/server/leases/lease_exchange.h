@@ -106,6 +106,8 @@ class LeaseExchange {
   // Renews this process's lease for a shard led here, from the time of a quorum's last
   // confirmation.
   void confirm(ShardId shard, std::optional<records::Attachment> attachment, Instant now);
+  // Call it after each renewal.
+  void end_down_if_leased(ShardId shard);
   // Makes the shard refuse the batches on their way to it, whose publishes are given up (P-27).
   void recall_batches(ShardId shard);
 

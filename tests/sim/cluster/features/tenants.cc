@@ -41,6 +41,7 @@ class SimTenants::Writer final : public Peer {
   [[nodiscard]] bool is_done() const { return sent_ == setup_.count && open_.empty(); }
 
   std::set<std::size_t> acknowledged;
+  std::set<std::size_t> resent;
   std::size_t wills_due = 0;
 
  private:
@@ -59,7 +60,12 @@ class SimTenants::Writer final : public Peer {
     }
   }
   void connected(const client::Connected& /*connected*/) override { is_accepted_ = true; }
-  void lost() override { wills_due += std::exchange(is_accepted_, false) ? 1U : 0U; }
+  void lost() override {
+    wills_due += std::exchange(is_accepted_, false) ? 1U : 0U;
+    for (const auto& [id, number] : open_) {
+      resent.insert(number);
+    }
+  }
   void published(mqtt::PacketId id, mqtt::ReasonCode reason) override {
     const std::size_t number = open_.extract(id).mapped();
     crowd_.nodes.say(fmt::format("a writer has the answer {} for {} {}",
@@ -218,8 +224,12 @@ std::string SimTenants::complaint_about(const Customer& customer) const {
   auto after = reader.got.begin();
   for (const std::size_t number : customer.writer->acknowledged) {
     const auto found = std::ranges::find(reader.got, number);
-    if (found == reader.got.end() || found < std::exchange(after, found)) {
-      return fmt::format("{} {}", found == reader.got.end() ? "misses" : "gets too early", number);
+    if (found == reader.got.end()) {
+      return fmt::format("misses {}", number);
+    }
+    // A message whose refusal was lost takes the place of its resend (docs/durability.md).
+    if (!customer.writer->resent.contains(number) && found < std::exchange(after, found)) {
+      return fmt::format("gets {} too early", number);
     }
   }
   // A suspension drops wills.

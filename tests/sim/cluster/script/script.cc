@@ -67,7 +67,8 @@ std::string known_name(const std::string& name) {
       "no_local nodes noticed once oneway outdated partners parts patience pieces planned qos qos0 "
       "queue "
       "recopy refuses retain retained room row seed shards short_logs size skew skip socket some "
-      "spread stays stream sync threads tick tight to_one unfounded v3 will will_delay will_qos "
+      "spread stays steered stream sync threads tick tight to_one unfounded v3 will will_delay "
+      "will_qos "
       "will_retain window workers write zones ";
   if (kNumberNames.find(" " + name + " ") == std::string_view::npos) {
     throw std::invalid_argument("no line has a number of this name: " + name);
