@@ -63,7 +63,7 @@ class TenantNodes(Godwit):
         """Returns when no shard is about to change its leader, which would count its sessions twice."""
         def is_at_rest():
             meanwhile()
-            leaders = self.admins[0].column("leader", "/shards")
+            leaders = [one["leader"] for one in self.admins[0].items("/shards")]
             led = [leaders.count(node.address) for node in self.nodes[:NODES]]
             return (sum(led) == len(leaders) and max(led) - min(led) <= 1
                     and all(node.metric("godwit_cluster_level") >= TENANT_LEVEL for node in self.nodes))
