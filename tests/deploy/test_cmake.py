@@ -59,7 +59,7 @@ class Configured(InFolder):
         entries = json.loads((self.build / "compile_commands.json").read_text())
         flags = {entry["file"]: set(entry["command"].split()) for entry in entries}
         self.assertEqual([name for name in flags if f"{TOP}/tests/" in name], [])
-        self.assertTrue(any("/batches/room_front_" in name for name in flags))
+        self.assertTrue(any("/broker/front/batches/" in name for name in flags))
         main = flags[f"{TOP}/broker/cli/main.cc"]
         self.assertLessEqual({"-O2", "-fstack-protector-strong"}, main)
         self.assertNotIn("-Werror", main)
