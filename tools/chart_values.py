@@ -99,12 +99,13 @@ def options_schema() -> Schema:
             section["properties"][row[1]] = OPTION_TYPES.get(row[2], STRING)
     for name in ("io_threads", "shard_threads"):
         top["properties"][name] = {"type": ["integer", "string"], "pattern": "^auto$"}
-    # The chart has one listener of each kind, so only these sections may repeat.
-    tls = group_at(top, ["tls"])["properties"]
-    tls["certificate"] = {"type": "array", "items": tls["certificate"]}
     group_at(top, ["authenticator"])["properties"]["audience"] = {"type": ["string", "array"], "items": STRING}
-    for name in ("queue", "connector", "authenticator", "rate", "stamp"):
-        top["properties"][name] = {"type": "array", "items": top["properties"][name]}
+    # The chart has one listener of each kind, so these are the only sections that may repeat.
+    for path in set(re.findall(r"`\[\[([\w.]+)\]\]` for each", reference)):
+        *parents, name = path.split(".")
+        if parents != ["listener"]:
+            siblings = group_at(top, parents)["properties"]
+            siblings[name] = {"type": "array", "items": siblings[name]}
     return top
 
 

@@ -111,6 +111,8 @@ class Rendering(unittest.TestCase):
         config = {"sys_interval_seconds": 0, "access": {"allow_anonymous": False},
                   "limits": {"queue_bytes_max": "1 GiB", "retained_bytes_max": 2**40},
                   "mqtt": {"response_information": 'a "b" \\ <ü>\n[log] {{ . }} %c'},
+                  "delayed": {"messages_max": 5}, "tenants": {"required": True}, "group": [{"parts": 2}, {"parts": 3}],
+                  "tenant": [{"name": "acme", "user": "acme-*"}, {"name": "globex", "sessions_max": 5}],
                   "tls": {"certificate": [{"key_file": "a"}, {"key_file": "b"}],
                           "session_tickets": True}}
         text = helm.render(json.dumps({"config": config})).files("config", {})["godwit.toml"]
