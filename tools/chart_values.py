@@ -103,9 +103,8 @@ def options_schema() -> Schema:
     # The chart has one listener of each kind, so these are the only sections that may repeat.
     for path in set(re.findall(r"`\[\[([\w.]+)\]\]` for each", reference)):
         *parents, name = path.split(".")
-        if parents != ["listener"]:
-            siblings = group_at(top, parents)["properties"]
-            siblings[name] = {"type": "array", "items": siblings[name]}
+        siblings = group_at(top, parents)["properties"]
+        siblings[name] = {"type": "array", "items": siblings[name]}
     return top
 
 

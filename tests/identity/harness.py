@@ -15,6 +15,7 @@ BAD_CREDENTIALS = 0x86
 NOT_AUTHORIZED = 0x87
 UNAVAILABLE = 0x88
 GRANT_LEVEL = 3  # Below this feature level no grant is issued.
+TENANT_LEVEL = 4
 
 
 def _lines(options):

@@ -6,7 +6,7 @@ The claim `org` names the tenant. The user `backend` has none, and sees the full
 import tempfile
 import unittest
 
-from identity.harness import Godwit, authenticator
+from identity.harness import TENANT_LEVEL, Godwit, authenticator
 from identity.tokens import AUDIENCE, ISSUER, Signer
 from kit import mqtt_packets as mqtt
 from kit.administration import Admin
@@ -24,7 +24,6 @@ LOGINS = authenticator("fleet", "jwt", issuer=ISSUER, audience=AUDIENCE, secret_
 THREADS = 'io_threads = 3\nconnection_placement = "spread"\n'
 WITH_EDGE = NODES + 1
 AT_ONCE = 200
-TENANT_LEVEL = 4
 
 
 def tenant(name, **options):

@@ -8,7 +8,7 @@ import threading
 import unittest
 
 from guards.sites import password_line
-from identity.harness import Godwit, listener
+from identity.harness import TENANT_LEVEL, Godwit, listener
 from kit.administration import Admin
 from kit.broker import program, table
 from kit.node_set import CHEAP
@@ -19,7 +19,6 @@ NAMES = ("acme", "acme2")  # One begins with the other, so a comparison that ign
 BACKEND = "backend"
 LISTENERS = (*NAMES, BACKEND)
 KINDS = {"tcp": "tcp", "http": "http_door", "coap": "coap", "amqp": "amqp"}  # The values are their names in the log.
-TENANT_LEVEL = 4
 
 
 class Entrance:
