@@ -7,7 +7,9 @@ import unittest
 
 from connectors.traffic import Collector, Publisher
 from kit import mqtt_packets as mqtt
+from kit.administration import Admin
 from kit.broker import run
+from kit.leaders import leaders_are_at_rest
 from kit.metrics_page import NotServed, sum_of
 from kit.node_set import NodeSet, example_of
 from kit.raw_client import RawClient
@@ -121,7 +123,11 @@ class ConnectorTest(unittest.TestCase):
         for name, text in (files or {}).items():
             godwit.write(name, text)
         godwit.configure(config)
-        return godwit.start()
+        godwit.start()
+        if nodes == 3:
+            admin = Admin(godwit.nodes[0].ports.http, None)
+            godwit.wait(lambda: leaders_are_at_rest(admin), "the leaders to come to rest")
+        return godwit
 
     def client(self, port, *filters, **login):
         """Returns a connected raw client that has subscribed to the filters at QoS 1."""

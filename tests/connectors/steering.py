@@ -6,6 +6,7 @@ from connectors.harness import ConnectorTest
 from connectors.targets.webhook import Webhook
 from kit.administration import Admin, AdminOfCluster, WithClients, make_tokens
 from kit.broker import run
+from kit.leaders import leaders_are_at_rest
 from kit.reserved_ports import HOST
 
 ONE = "/connectors/{name}"
@@ -83,3 +84,6 @@ class SteeredCluster(Steering, AdminOfCluster):
         (self.wait_until_even if count == 3 else self.spread)(*self.nodes)
         [self.node] = self.start_edges(self.nodes[0], 1)
         self.admin = self.admin_at(self.node)
+        if count == 3:
+            storage = self.admin_at(self.nodes[0])
+            self.wait(lambda: leaders_are_at_rest(storage), "the leaders to come to rest")

@@ -12,6 +12,7 @@ from kit import mqtt_packets as mqtt
 from kit.administration import Admin
 from kit.broker import run, table
 from kit.http_door import DoorClient, login
+from kit.leaders import leaders_are_at_rest
 from kit.members import KEPT
 from kit.nodes import NODES
 from kit.raw_client import RawClient
@@ -62,15 +63,13 @@ class TenantNodes(Godwit):
         """Returns when no shard is about to change its leader, which would count its sessions twice."""
         def is_at_rest():
             meanwhile()
-            leaders = [one["leader"] for one in self.admins[0].items("/shards")]
-            led = [leaders.count(node.address) for node in self.nodes[:NODES]]
-            return (sum(led) == len(leaders) and max(led) - min(led) <= 1
+            return (leaders_are_at_rest(self.admins[0])
                     and all(node.metric("godwit_cluster_level") >= TENANT_LEVEL for node in self.nodes))
 
         super().start()
         self.admins = [Admin(node.ports.http, None) for node in self.nodes]
         if len(self.nodes) > 1:
-            self.wait(is_at_rest, "the feature level of tenants, and even leaders")
+            self.wait(is_at_rest, "the feature level of tenants, and leaders at rest")
         return self
 
     def stop(self):

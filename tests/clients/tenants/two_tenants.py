@@ -12,6 +12,7 @@ from identity.harness import TENANT_LEVEL, Godwit, listener
 from kit.administration import Admin
 from kit.broker import program, table
 from kit.node_set import CHEAP
+from kit.leaders import leaders_are_at_rest
 from kit.nodes import NODES, LocalCluster, Ports
 from kit.reserved_ports import reserve_ports
 
@@ -87,6 +88,7 @@ class TenantCluster(Godwit):
             on_failure.push(self)
             self.start()
             self.admin = Admin(self.nodes[0].ports.http, None)
+            self.wait(lambda: leaders_are_at_rest(self.admin), "the leaders to come to rest")
             on_failure.pop_all()
         return self
 
