@@ -6,7 +6,7 @@ add_room(admin
           api/cluster/level_rise.cc api/cluster/outage_routes.cc api/cluster/shard_reader.cc
           api/masked_options.cc api/connectors/connector_changes.cc api/connectors/connector_routes.cc
           api/connectors/letter.cc api/connectors/letter_queue.cc api/connectors/letter_routes.cc
-          api/connectors/letter_sweep.cc api/connectors/requeues.cc api/connectors/survey.cc
+          api/connectors/letter_sweep.cc api/connectors/requeues.cc api/connectors/skip.cc api/connectors/survey.cc
           api/connectors/reservation.cc
           api/access/access_routes.cc api/access/records.cc api/access/user_end.cc
           api/access/user_import_routes.cc api/access/user_routes.cc
@@ -29,7 +29,7 @@ add_room(admin
           api/api.h api/arguments.h api/call.h api/continuation.h api/openapi.h api/route.h
           api/masked_options.h api/connectors/letter_step.h api/connectors/reservation.h api/routes/retained_routes.h
           api/connectors/connector_changes.h api/connectors/letter.h api/connectors/letter_queue.h
-          api/connectors/letter_sweep.h api/connectors/requeues.h api/connectors/survey.h
+          api/connectors/letter_sweep.h api/connectors/requeues.h api/connectors/skip.h api/connectors/survey.h
           api/routes/explanation.h api/routes/lookup.h api/routes/publishing.h
           api/routes/session_change.h api/access/records.h api/access/user_end.h
           api/history/history_read.h api/history/plot.h api/history/replay.h

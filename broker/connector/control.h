@@ -72,6 +72,13 @@ struct Tried {
   std::vector<Column> columns = {};
 };
 
+// Without a message or a flag, the named message does not wait first at this node.
+struct Skipped {
+  std::uint32_t messages = 0;
+  bool is_unconfirmed = false;  // The letters are not known to be on disk, and may follow.
+  bool is_busy = false;         // A test or another skip is under way, so nothing is skipped.
+};
+
 class Control {
  public:
   virtual ~Control() = default;
@@ -85,10 +92,10 @@ class Control {
   // Tries the target from this node. It blocks for about 10 seconds at most.
   [[nodiscard]] virtual Result<void> test(std::string_view name) = 0;
   [[nodiscard]] virtual Result<Tried> try_message(std::string_view name, const Sample& sample) = 0;
-  // Makes dead letters of the first waiting messages, unless `first_id` is given and names another.
-  // Returns their number when the letters are on disk. It blocks as `test` does.
-  [[nodiscard]] virtual Result<std::uint32_t> skip(std::string_view name, std::string_view first_id,
-                                                   std::uint32_t count) = 0;
+  // Makes dead letters of the first waiting messages, if `first_id` names the first of them.
+  // Returns when the letters are on disk. It blocks as `test` does.
+  [[nodiscard]] virtual Skipped skip(std::string_view name, std::string_view first_id,
+                                     std::uint32_t count) = 0;
 };
 
 // Returns the sentences for a connector whose client id a client has.

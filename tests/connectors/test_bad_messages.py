@@ -5,7 +5,7 @@ import unittest
 from connectors.harness import ConnectorTest, connector
 from connectors.steering import ONE, SteeredCluster, SteeredNode
 from connectors.targets.mqtt import Mosquitto, Steered
-from connectors.targets.webhook import Webhook, payload_of
+from connectors.targets.webhook import HANG, Webhook, payload_of
 from connectors.traffic import number_of, numbered
 
 
@@ -157,7 +157,50 @@ class SkipsAtOneNode(Skips, SteeredNode):
 
 
 class SkipsInACluster(Skips, SteeredCluster):
-    pass
+    def hold_up(self):
+        """Returns the owner, and the id of the first of two messages that the target does not answer."""
+        self.begin()
+        self.hook.answer = HANG
+        self.define(timeout_seconds=300)
+        for topic in ("out/first", "out/second"):
+            self.admin.publish(topic)
+        self.expect_status(first_topic="out/first", waiting=2)
+        shown = self.admin.get(ONE, name="hook")
+        return next(node for node in self.nodes if node.address == shown["owner"]), shown["first_id"]
+
+    def owner(self):
+        return self.admin.get(ONE, name="hook")["owner"]
+
+    def test_a_skip_waits_for_the_next_owner(self):
+        former, first = self.hold_up()
+        former.stop()
+        self.wait(lambda: self.owner() not in (former.address, None), "the next owner")
+        self.assertEqual(self.act("skip", id=first)["skipped"], 1)
+        self.expect_status(first_topic="out/second", waiting=1, dead=1)
+
+    def test_without_an_owner_a_skip_does_not_say_that_the_message_is_gone(self):
+        former, first = self.hold_up()
+        survivor, *others = sorted(self.nodes, key=lambda node: node is former)
+        self.admin = self.admin_at(survivor)
+        for node in others:
+            node.kill()
+        self.expect_status(state="unowned")
+        problem = self.admin.problem("POST", ONE + "/skip", name="hook", id=first)
+        self.assertEqual(problem.status, 503)
+        self.assertIn("no owner has taken the order", problem.detail)
+
+    def test_a_refusal_has_its_true_reason_while_the_connector_is_handed_over(self):
+        def is_handed_back():
+            is_back = self.owner() == former.address
+            self.assertIn("no longer waits first", self.admin.problem("POST", ONE + "/skip", name="hook", id="other").detail)
+            return is_back
+
+        former, first = self.hold_up()
+        self.stop(former)
+        self.expect_status(first_id=first)
+        self.start(former)
+        self.wait(is_handed_back, "the former owner")
+        self.expect_status(first_id=first, waiting=2, dead=0)
 
 
 if __name__ == "__main__":

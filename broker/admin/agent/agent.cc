@@ -231,10 +231,9 @@ Outcome<SampleReply> Agent::reply_to(const SampleQuestion& question) {
 Outcome<SkipReply> Agent::reply_to(const SkipQuestion& question) {
   const std::unique_lock lock(trial_mutex_, std::try_to_lock);
   if (!lock.owns_lock() || host_.connectors() == nullptr) {
-    return SkipReply{"the node is busy with a test or another skip, and skips nothing"};
+    return SkipReply{{.is_busy = !lock.owns_lock()}};
   }
-  const auto count = host_.connectors()->skip(question.name, question.first_id, question.count);
-  return count ? SkipReply{{}, *count} : SkipReply{count.error().text};
+  return SkipReply{host_.connectors()->skip(question.name, question.first_id, question.count)};
 }
 
 // --- the node ------------------------------------------------------------------------------------

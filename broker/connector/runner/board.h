@@ -49,16 +49,15 @@ class Board {
     status.first_id = first_id_;
     status.first_topic = first_topic_;
   }
-  void name_first(std::string_view id, std::string_view topic) {
-    const std::lock_guard lock(mutex_);
-    first_id_ = id;
-    first_topic_ = topic;
-  }
+  // The connector's thread looks for orders for as long as it names a message.
+  void name_first(std::string_view id, std::string_view topic);
 
-  // Blocks until the connector's thread has carried the order out, for ten seconds at most.
-  [[nodiscard]] Result<std::uint32_t> order(Skip skip);
+  // Blocks until the connector's thread has carried the order out, or no longer names its message,
+  // and for ten seconds at most.
+  [[nodiscard]] connector::Skipped order(Skip skip);
+  // Returns only an order for the named message. Each that is taken needs a report.
   [[nodiscard]] std::optional<Skip> take_order();
-  void report(Result<std::uint32_t> skipped);
+  void report(connector::Skipped skipped);
 
  private:
   connector::Tally tally_;
@@ -70,10 +69,10 @@ class Board {
   std::string first_topic_;
   bool has_caller_ = false;
   std::optional<Skip> order_;
-  std::optional<Result<std::uint32_t>> report_;
+  std::optional<connector::Skipped> report_;
   std::uint64_t orders_ = 0;
   std::uint64_t taken_order_ = 0;
-  std::condition_variable reported_;
+  std::condition_variable changed_;
 };
 
 }  // namespace godwit::runner

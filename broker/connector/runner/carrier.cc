@@ -53,6 +53,9 @@ void Carrier::run() {
     pause(note_failure(ended.error(), carried() > before));
   }
   needs_.board.name_first({}, {});
+  if (skip_) {
+    needs_.board.report({});
+  }
 }
 
 Instant Carrier::out_has_failed(const outbound::Fault& fault) {
@@ -105,12 +108,6 @@ void Carrier::look_at_board() {
     needs_.board.name_first({}, {});
   }
   skip_ = needs_.board.take_order();
-  if (skip_ && (first == nullptr || (!skip_->first_id.empty() && skip_->first_id != id))) {
-    needs_.board.report(fail(Error{"that message no longer waits first, and nothing is skipped"}));
-    skip_.reset();
-  } else if (skip_) {
-    skip_->first_id = id;
-  }
 }
 
 // The attempt has ended, and holds no message.
@@ -118,18 +115,17 @@ void Carrier::skip() {
   const Skip order = *std::exchange(skip_, std::nullopt);
   const connector::Window::Held* first = out_.first_waiting();
   if (first == nullptr || first->id != order.first_id) {
-    return needs_.board.report(fail(Error{"that message has gone on, and nothing is skipped"}));
+    return needs_.board.report({});
   }
   const std::uint32_t count = out_.skip(order.count);
+  needs_.board.name_first({}, {});
   rejections_told_ += count;
   needs_.log.warn("connector_skipped", {{"messages", std::to_string(count)}});
   board_due_ = kNever;  // No further order is taken meanwhile.
   while (out_.is_rejecting() && wait(kNever, {})) {
   }
   board_due_ = now();
-  if (!out_.is_rejecting()) {
-    needs_.board.report(count);
-  }
+  needs_.board.report({.messages = count, .is_unconfirmed = out_.is_rejecting()});
 }
 
 bool Carrier::wait(Instant until, std::span<pollfd> others) {

@@ -309,12 +309,12 @@ Result<connector::Tried> Connectors::try_message(std::string_view name,
                     : fail(definition.error());
 }
 
-Result<std::uint32_t> Connectors::skip(std::string_view name, std::string_view first_id,
-                                       std::uint32_t count) {
+connector::Skipped Connectors::skip(std::string_view name, std::string_view first_id,
+                                    std::uint32_t count) {
   std::unique_lock lock(mutex_);
   const auto found = slots_.find(name);
-  if (found == slots_.end() || name == kLettersName || !found->second.status().is_subscribed) {
-    return fail(Error{"the connector does not run at this node"});
+  if (found == slots_.end() || first_id.empty()) {
+    return {};
   }
   const std::shared_ptr<runner::Board> board = found->second.board();
   lock.unlock();

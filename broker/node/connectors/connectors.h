@@ -53,8 +53,8 @@ class Connectors final : public connector::Control {
   [[nodiscard]] Result<void> test(std::string_view name) override;
   [[nodiscard]] Result<connector::Tried> try_message(std::string_view name,
                                                      const connector::Sample& sample) override;
-  [[nodiscard]] Result<std::uint32_t> skip(std::string_view name, std::string_view first_id,
-                                           std::uint32_t count) override;
+  [[nodiscard]] connector::Skipped skip(std::string_view name, std::string_view first_id,
+                                        std::uint32_t count) override;
 
  private:
   [[nodiscard]] Result<connector::Definition> definition_of(std::string_view name) const;

@@ -46,11 +46,8 @@ struct SampleQuestion {
 };
 GODWIT_FIELDS(SampleQuestion, name, sample);
 
-struct SkipReply {
-  std::optional<std::string> fault;
-  std::uint32_t skipped = 0;
-};
-GODWIT_FIELDS(SkipReply, fault, skipped);
+struct SkipReply : connector::Skipped {};
+GODWIT_FIELDS(SkipReply, messages, is_unconfirmed, is_busy);
 
 struct SkipQuestion {
   using Reply = SkipReply;

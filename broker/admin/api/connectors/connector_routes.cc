@@ -1,10 +1,9 @@
 // These routes show, test and change connectors.
 #include <fmt/format.h>
 
-#include <algorithm>
-
 #include "base/encoding/base64.h"
 #include "broker/admin/api/connectors/connector_changes.h"
+#include "broker/admin/api/connectors/skip.h"
 #include "broker/admin/api/connectors/survey.h"
 #include "broker/admin/api/masked_options.h"
 
@@ -43,12 +42,6 @@ struct Fields<ConnectorDetails> {
 
 struct ConnectorTried : connector::Tried {};
 GODWIT_FIELDS(ConnectorTried, outcome, error, topic, payload, columns);
-
-struct ConnectorSkipped {
-  std::string message;
-  std::uint32_t skipped = 0;
-};
-GODWIT_FIELDS(ConnectorSkipped, message, skipped);
 
 namespace {
 
@@ -163,40 +156,6 @@ Outcome<ConnectorTried> try_connector(const Call& call) {
     return problem(kInvalid, "The message cannot be tried: " + *reply.fault);
   }
   return ConnectorTried{reply.tried};
-}
-
-Outcome<ConnectorSkipped> skip_messages(const Call& call) {
-  const auto seen = find_connector(call);
-  if (!seen) {
-    return fail(seen.error());
-  }
-  const std::string id = call.has("id") ? call.text("id") : seen->status.first_id;
-  const auto part = std::ranges::max_element(seen->parts, {}, [&](const PartSighting& one) {
-    return std::pair(!one.status.first_id.empty(), one.status.first_id == id);
-  });
-  if (part->status.first_id.empty()) {
-    return problem(kRefused,
-                   seen->status.state == "paused"
-                       ? "Nothing is skipped. Resume the connector first."
-                       : "Nothing is skipped, because no message holds the connector up.");
-  }
-  const std::string first = id.empty() ? part->status.first_id : id;
-  const auto gathered = call.ask(SkipQuestion{part->status.name, first, call.number("count")},
-                                 part->node, kTrialAnswerTime);
-  if (gathered.replies.empty()) {
-    return problem(kUnconfirmed, "It is unknown whether a message was skipped." +
-                                     sentences_about(gathered.missing));
-  }
-  const SkipReply& reply = gathered.replies.front().second;
-  if (reply.fault) {
-    return problem(kRefused, fmt::format("At node {}, {}.", part->node, *reply.fault));
-  }
-  return ConnectorSkipped{
-      fmt::format(
-          "Messages skipped: {}, beginning with {}. `godwit ctl dead list --reason skipped` "
-          "shows them.",
-          reply.skipped, first),
-      reply.skipped};
 }
 
 // These routes are about single messages.

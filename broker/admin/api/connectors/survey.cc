@@ -78,10 +78,16 @@ Outcome<Sighting> find_connector(const Call& call, bool takes_part) {
                                    sentences_about(survey.missing));
 }
 
+bool pause_between_surveys(const Call& call, Instant until) {
+  constexpr Duration kSurveyPause = std::chrono::milliseconds(50);
+  for (const Instant again = call.host().now() + kSurveyPause; call.visits().pause(again);) {
+  }
+  return call.visits().pause(until);
+}
+
 Outcome<Sighting> await_connector(const Call& call,
                                   const std::function<bool(const Sighting&)>& condition,
                                   std::string otherwise) {
-  constexpr Duration kSurveyPause = std::chrono::milliseconds(50);
   for (const Instant until = call.host().now() + kChangeTime;;) {
     ConnectorSurvey survey = survey_connectors(call);
     Sighting& seen = survey.connectors[call.text("name")];
@@ -89,14 +95,12 @@ Outcome<Sighting> await_connector(const Call& call,
     if (holds_for_all(condition, seen)) {
       return seen;
     }
-    if (!call.visits().pause(until)) {
+    if (!pause_between_surveys(call, until)) {
       otherwise += seen.status.is_owner ? "" : " It has no owner.";
       otherwise += sentences_about(survey.missing);
       otherwise +=
           seen.status.last_error.empty() ? "" : " Its last error: " + seen.status.last_error;
       return problem(kUnconfirmed, std::move(otherwise));
-    }
-    for (const Instant again = call.host().now() + kSurveyPause; call.visits().pause(again);) {
     }
   }
 }

@@ -33,6 +33,8 @@ struct ConnectorSurvey {
 [[nodiscard]] ConnectorSurvey survey_connectors(const Call& call, bool takes_part = false);
 // Fails if no node knows the connector of the call.
 [[nodiscard]] Outcome<Sighting> find_connector(const Call& call, bool takes_part = false);
+// Returns false once `until` has passed, or the node stops.
+[[nodiscard]] bool pause_between_surveys(const Call& call, Instant until);
 // Asks until the condition holds for each part, or fails with kUnconfirmed and the sentence
 // `otherwise`. A connector that no node knows has an empty Sighting.
 [[nodiscard]] Outcome<Sighting> await_connector(
