@@ -65,6 +65,7 @@ class Messages(KafkaTest):
         commands = self.cluster.topic()
         self.start(example("kafka.md", {"kafka-0.example:9092,kafka-1.example:9092": self.cluster.servers,
                                         '"telemetry"': f'"{self.target.name}"', "commands": commands.name}))
+        self.godwit.wait_until_up(NAME)  # Only then has it found the end, at which it begins.
         collector = self.collect(self.godwit, f"{commands.name}/+")
         self.godwit.publish(numbered(range(400)))
         self.expect(range(400))
