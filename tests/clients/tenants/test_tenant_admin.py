@@ -31,7 +31,7 @@ LATE_WILL = mqtt.Will("will", b"old", qos=1, retain=True, properties={"will_dela
 class DataTest(TenantTest):
     def furnish(self, name, count=1):
         """Gives the tenant one of everything, and `count` plain sessions, retained and delayed messages."""
-        self.godwit.wait(lambda: self.admin.items("/subscribers", topic=f"tenants/{name}/log/a"), "the history")
+        self.godwit.wait(lambda: self.admin.column("is_subscribed", "/histories") == [True], "all parts of the history")
         self.make_sessions(name, count, "news")
         self.absent(name, "member", "$share/g/jobs", at=1)
         self.client(name, "dying", at=2, will=LATE_WILL, **KEPT).cut()
@@ -299,10 +299,12 @@ class OneNode(Steering, DataTest):
             self.store(name, user=name)
             self.furnish(name, count)
         self.expect_use("large", sessions=many + 3)
+        retained_bytes = self.show("large")["use"]["retained_bytes"]
         request = http.client.HTTPConnection(HOST, self.admin.port)
         self.addCleanup(request.close)
         request.request("DELETE", "/api/v1/tenants/large")
-        godwit.wait(lambda: self.show("large")["state"] in ("removing", "removed"), "the removal to begin")
+        # A single node shows the state `removing` before it is on disk, and erases only afterwards.
+        godwit.wait(lambda: self.show("large")["use"]["retained_bytes"] < retained_bytes, "the erasing to begin")
         godwit.kill()
         godwit.start()
         self.assertEqual(self.answer("large"), BANNED)
