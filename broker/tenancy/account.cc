@@ -24,9 +24,9 @@ void Account::leave(std::uint64_t client) {
   }
 }
 
-bool Account::admit_session(const Quotas& quotas) {
-  if (quotas.sessions_max != 0 &&
-      std::uint64_t{sessions_} + sessions_elsewhere >= quotas.sessions_max) {
+bool Account::admit_session(const Quotas& quotas, std::uint32_t followed) {
+  const std::uint64_t elsewhere = std::max(sessions_elsewhere.load(), followed);
+  if (quotas.sessions_max != 0 && sessions_ + elsewhere >= quotas.sessions_max) {
     ++refused_sessions;
     return false;
   }

@@ -22,8 +22,9 @@ class Account {
   [[nodiscard]] std::uint32_t connections() const { return connections_; }
 
   // Only the thread of the shard server calls these two. A session that is admitted counts until
-  // the next `set_sessions`.
-  [[nodiscard]] bool admit_session(const Quotas& quotas);
+  // the next `set_sessions`. The other nodes lead at least `followed` sessions, whatever they have
+  // reported.
+  [[nodiscard]] bool admit_session(const Quotas& quotas, std::uint32_t followed);
   void set_sessions(std::uint32_t count);
   [[nodiscard]] std::uint32_t sessions() const { return sessions_; }
 

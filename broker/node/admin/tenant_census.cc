@@ -10,7 +10,7 @@ namespace {
 // tenant could make the shard's sessions a second time, and would keep them.
 constexpr Duration kFormerCountTime = std::chrono::seconds(5);
 
-std::uint32_t count_in(const shard::TenantSessions::Counts& counts, const std::string& name) {
+std::uint32_t count_in(const shard::TenantSessions::Counts& counts, std::string_view name) {
   const auto found = counts.find(name);
   return found == counts.end() ? 0 : found->second;
 }
@@ -31,6 +31,7 @@ void TenantCensus::set(Counts& of_shard, const std::string& name, std::uint32_t 
 
 void TenantCensus::look(shard_server::LocalShards& shards,
                         std::shared_ptr<const tenancy::Tenants> tenants) {
+  shards_ = &shards;
   std::map<ShardId, Led> former = std::exchange(led_, {});
   std::uint32_t under_way = 0;
   for (const shard_server::LocalShard& local : std::as_const(shards)) {
@@ -69,6 +70,10 @@ void TenantCensus::look(shard_server::LocalShards& shards,
       due_.insert(name);  // A tenant that is new here may have sessions already.
     }
   }
+  tell_accounts(under_way);
+}
+
+void TenantCensus::tell_accounts(std::uint32_t under_way) {
   for (const std::string& name : std::exchange(due_, {})) {
     if (const tenancy::Tenant* tenant = tenants_->find(name)) {
       // A session that was admitted keeps its place while its Open may be on its way to the log.
@@ -83,13 +88,34 @@ void TenantCensus::look(shard_server::LocalShards& shards,
   }
 }
 
+TenantCensus::Held TenantCensus::count_replicas(std::string_view name) const {
+  Held held;
+  for (const shard_server::LocalShard& local : *shards_) {
+    const std::uint32_t count =
+        count_in(local.replica->shard().sessions().of_tenants().counts(), name);
+    std::uint32_t own = count;
+    if (!local.leadership) {
+      const auto former = led_.find(local.id);
+      own = former == led_.end() ? 0 : std::min(count, count_in(former->second.counts, name));
+    }
+    held.own += own;
+    held.followed += count - own;
+  }
+  return held;
+}
+
 bool TenantCensus::admit(std::string_view name) {
   const tenancy::Tenant* tenant = tenants_ == nullptr ? nullptr : tenants_->find(name);
   if (tenant == nullptr) {
     return true;
   }
   due_.emplace(name);
-  return tenant->account->admit_session(tenant->definition.quotas);
+  // After a start or a death, the last look and the reports of other nodes may lack whole shards.
+  const tenancy::Quotas& quotas = tenant->definition.quotas;
+  const Held held = quotas.sessions_max == 0 ? Held() : count_replicas(name);
+  tenancy::Account& account = *tenant->account;
+  account.set_sessions(std::max(account.sessions(), held.own));
+  return account.admit_session(quotas, held.followed);
 }
 
 }  // namespace godwit::node

@@ -60,16 +60,18 @@ class TenantNodes(Godwit):
         self.reload(self.file(tables, **options))
 
     def start(self, meanwhile=lambda: None):
-        """Returns when no shard is about to change its leader, which would count its sessions twice."""
+        """Returns when no shard is about to change its leader, which would count its sessions twice.
+
+        Calls `meanwhile` from the moment when all nodes are ready.
+        """
         def is_at_rest():
             meanwhile()
-            return (leaders_are_at_rest(self.admins[0])
-                    and all(node.metric("godwit_cluster_level") >= TENANT_LEVEL for node in self.nodes))
+            return len(self.nodes) == 1 or (leaders_are_at_rest(self.admins[0])
+                                            and all(node.metric("godwit_cluster_level") >= TENANT_LEVEL for node in self.nodes))
 
         super().start()
         self.admins = [Admin(node.ports.http, None) for node in self.nodes]
-        if len(self.nodes) > 1:
-            self.wait(is_at_rest, "the feature level of tenants, and leaders at rest")
+        self.wait(is_at_rest, "the feature level of tenants, and leaders at rest")
         return self
 
     def stop(self):

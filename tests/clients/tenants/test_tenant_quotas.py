@@ -20,6 +20,7 @@ PAYLOAD = b"x" * 1000
 RATE = 200
 NO_SYS = "sys_interval_seconds = 0\n"  # Those topics count in godwit_retained_bytes.
 DELAYS = table("delayed", messages_max=100)
+SERIALS = itertools.count()
 
 
 class QuotaTest(TenantTest):
@@ -30,6 +31,17 @@ class QuotaTest(TenantTest):
 
     def answers(self, name, client_id="new", **settings):
         return {self.answer(name, client_id, at=at, **settings) for at in PLACES if self.godwit.nodes[at % self.COUNT].runs}
+
+    def refuse_sessions(self, name, seconds=0):
+        """Asks for new sessions in any shards, at least once, and for so long."""
+        until = time.monotonic() + seconds
+
+        def is_over():
+            for _ in range(6):
+                self.assertEqual(self.answer(name, f"new{next(SERIALS)}", **KEPT), QUOTA_EXCEEDED)
+            return time.monotonic() >= until
+
+        self.godwit.wait(is_over, "the end of the refusals")
 
     def retain(self, client, topic, payload=PAYLOAD, qos=1):
         reason = client.publish(topic, payload, qos, retain=True)
@@ -185,7 +197,7 @@ class Quotas:
             self.client("k", f"d{at}", at=at, **KEPT)
         for node in self.godwit.nodes:
             self.godwit.kill(node)
-        self.godwit.start()
+        self.godwit.start(meanwhile=lambda: self.refuse_sessions("k"))
         self.expect_use("k", connections=0, sessions=4, retained_bytes=4 * size, received=0)
         self.assertEqual({self.retain(self.client("k", at=at), "more") for at in PLACES}, {QUOTA_EXCEEDED})
         self.store("k", sessions_max=4)
@@ -253,14 +265,22 @@ class Cluster(Quotas, QuotaTest):
         self.client("lost", at=3)
         self.check_full()
 
-        def refuse_a_session():
-            self.assertEqual(self.answer("led", f"new{next(numbers)}", **KEPT), QUOTA_EXCEEDED)
-
-        numbers = itertools.count()
-        self.godwit.start(meanwhile=refuse_a_session)
-        counted = time.monotonic() + self.SETTLE_SECONDS  # The test is about the time until then.
-        self.godwit.wait(lambda: refuse_a_session() or time.monotonic() > counted, "the counts of the new leader")
+        self.godwit.start(meanwhile=lambda: self.refuse_sessions("led"))
+        self.refuse_sessions("led", self.SETTLE_SECONDS)
         self.check_full()
+
+    def test_sessions_count_while_their_leader_starts_again_at_once(self):
+        self.store("again", sessions_max=20)
+        self.make_sessions("again", 20, "t")
+        self.expect_percent("again", 100)
+        self.addCleanup(self.godwit.start)
+        self.godwit.kill(self.godwit.nodes[1])
+        self.godwit.start(meanwhile=lambda: self.refuse_sessions("again"))
+        self.store("after", sessions_max=20)  # The former leaders still count, but not these sessions.
+        self.make_sessions("after", 19, "t")
+        self.expect_percent("after", 95)
+        self.absent("after", "last")
+        self.expect_use("again", sessions=20)
 
     def check_full(self):
         self.expect_use("led", sessions=20)

@@ -131,8 +131,9 @@ TEST(Account, counts_a_client_once_and_adds_the_other_nodes) {
   EXPECT_FALSE(account.enter(3, quotas));
   account.leave(2);
   EXPECT_TRUE(account.enter(3, quotas));
-  EXPECT_TRUE(account.admit_session(quotas));
-  EXPECT_FALSE(account.admit_session(quotas));
+  EXPECT_FALSE(account.admit_session(quotas, /*followed=*/2));
+  EXPECT_TRUE(account.admit_session(quotas, /*followed=*/1));
+  EXPECT_FALSE(account.admit_session(quotas, /*followed=*/0));
   EXPECT_EQ(account.used_percent(quotas), 100U);
 }
 
