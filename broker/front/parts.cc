@@ -8,6 +8,7 @@
 
 namespace godwit::front {
 
+// NOLINTNEXTLINE(readability-function-size): the parameters are those of the Front.
 Front::Parts::Parts(const FrontSettings& its_settings,
                     const std::shared_ptr<const access::Policy>& its_policy, Random& random,
                     MetricSheet& metrics, const Log& its_log, Instant now)

@@ -256,6 +256,10 @@ Result<SharedTenant, Refusal> Tenants::choose(const access::Principal& who,
   if (chosen != nullptr || removed != nullptr) {
     return checked(chosen != nullptr ? chosen : removed);
   }
+  return without_tenant(who);
+}
+
+Result<SharedTenant, Refusal> Tenants::without_tenant(const access::Principal& who) const {
   const auto is_exempt = [&](const std::string& pattern) {
     return !pattern.empty() && access::fits_pattern(who.user_name.view(), pattern);
   };

@@ -85,6 +85,7 @@ class Tenants {
   using Visit = std::function<void(const SharedTenant&)>;
   // Visits the tenants whose first selector is of this kind and takes the value.
   void for_each_taking(char kind, std::string_view value, const Visit& visit) const;
+  [[nodiscard]] Result<SharedTenant, Refusal> without_tenant(const access::Principal& who) const;
   [[nodiscard]] Result<SharedTenant, Refusal> checked(const SharedTenant& tenant) const;
   void index(const SharedTenant& tenant, bool adds);
   void count_nesting(const std::string& name, bool adds);

@@ -24,6 +24,7 @@
 #include <map>
 #include <optional>
 
+#include "base/telemetry/log.h"
 #include "broker/front/delivery/mailroom.h"
 #include "broker/front/delivery/wire.h"
 #include "broker/front/retained/retained_home.h"

@@ -106,8 +106,8 @@ void Groups::tell_group(const DurableSession& session, const Share& share,
   news.queue_bytes_max = session.row.queue_bytes_max;
   news.when_full = options.when_full;
   const std::uint8_t parts = options.group->parts;
-  for (std::uint8_t index = 0; index < (planted(Mutant::kJoinsFirstPartOnly) ? 1 : parts);
-       ++index) {
+  const std::uint8_t joined = planted(Mutant::kJoinsFirstPartOnly) ? std::uint8_t{1} : parts;
+  for (std::uint8_t index = 0; index < joined; ++index) {
     const records::GroupId id = records::part_of(options.group->id, index);
     if (parts > 1 && share.part != records::kMatchingGroups && share.part != id) {
       continue;

@@ -60,7 +60,7 @@ class Eraser {
       const auto has_swept = sweep_shards();
       const auto has_passed = has_swept ? delete_retained() : fail(has_swept.error());
       if (!has_passed) {
-        return has_passed;
+        return fail(has_passed.error());
       }
       if (left() == 0 && *has_passed && cursor_.retained == retained_before) {
         return true;
