@@ -32,9 +32,12 @@ Definition part_of(Definition whole, mqtt::Part part, std::string suffix) {
 
 Status sum_of(std::span<const Status> parts) {
   Status sum = parts.front();
-  const Status& worst = *std::ranges::max_element(parts, {}, [](const Status& one) {
-    return std::tuple(gravity_of(one), !one.first_id.empty(), one.last_error_milliseconds);
-  });
+  // No other part begins before the first has subscribed, so their lack of owners is not the cause.
+  const bool never_began = sum.state == "blocked" && !sum.is_subscribed;
+  const Status& worst =
+      *std::ranges::max_element(never_began ? parts.first(1) : parts, {}, [](const Status& one) {
+        return std::tuple(gravity_of(one), !one.first_id.empty(), one.last_error_milliseconds);
+      });
   for (const Status& one : parts.subspan(1)) {
     for (const auto count :
          {&Status::taken, &Status::delivered, &Status::waiting, &Status::dead, &Status::missing,
