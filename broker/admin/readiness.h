@@ -16,6 +16,7 @@ enum class Readiness : std::uint8_t {
   kLeaders,      // Some shard has no leader that this node follows.
   kOldCopy,      // Like kLeaders, and the store lacks entries that this node had acknowledged.
   kFormerNode,   // This node has started while one that is no member any more still owns sessions.
+  kConnectors,   // This node has started, and a connector of its file has not subscribed yet.
   kDiskSpace,    // This node lacks disk space for publishes that the other nodes would accept.
   kRebalancing,  // This node sends clients away, and a load balancer must not bring them back.
   // These two stand for the membership::Obstacle of the same name.
@@ -41,6 +42,7 @@ inline constexpr std::array kNotReady{
              "waiting for leaders of shards, and the store is an old copy"},
     NotReady{Readiness::kFormerNode, "former_node",
              "waiting for the lease of a replaced node to end"},
+    NotReady{Readiness::kConnectors, "connectors", "waiting for connectors to subscribe"},
     NotReady{Readiness::kDiskSpace, "disk_space",
              "the disk is nearly full, and other nodes have room"},
     NotReady{Readiness::kRebalancing, "rebalancing", "moving clients to other nodes"},

@@ -3,7 +3,8 @@ add_room(node
           admin/administration.cc admin/current_logins.cc admin/live_access.cc admin/node_host.cc
           admin/tenant_census.cc admin/tenant_metrics.cc
           connectors/connector_metrics.cc connectors/connectors.cc connectors/plan.cc
-          connectors/letter_topics.cc connectors/slot.cc connectors/survey.cc
+          connectors/letter_topics.cc connectors/slot.cc connectors/start_wait.cc
+          connectors/survey.cc
           listeners/amqp_supervisor.cc listeners/io_settings.cc listeners/listener_facts.cc
           process/listen_problem.cc process/log_output.cc process/log_sink.cc
           process/service_manager.cc
@@ -21,7 +22,8 @@ add_room(node
           admin/administration.h admin/current_logins.h admin/live_access.h
           admin/login_gate.h admin/node_host.h admin/tenant_census.h admin/tenant_metrics.h
           connectors/connector_metrics.h connectors/connectors.h connectors/plan.h
-          connectors/letter_topics.h connectors/slot.h connectors/survey.h
+          connectors/letter_topics.h connectors/slot.h connectors/start_wait.h
+          connectors/survey.h
           listeners/amqp_supervisor.h listeners/io_settings.h listeners/listener_facts.h
           process/control_socket.h process/listen_problem.h process/log_output.h process/log_sink.h
           process/io_share.h process/service_manager.h process/stop_request.h

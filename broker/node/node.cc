@@ -241,7 +241,8 @@ void Node::build_administration(config::Origins origins) {
       Connectors::Needs{needs_.clock, log_, *shards_, access_, service_, *mailboxes()[front],
                         [this](admin::LetterStep step, const auto& done) {
                           administration_->api().prepare_letters(step, done);
-                        }});
+                        },
+                        [this](const auto& done) { administration_->api().find_settled(done); }});
   operations_ = std::make_unique<NodeOperations>(
       sheets(), [this] { return health(); }, [this] { return cluster_page(); },
       [this](MetricSheet& sheet) {
@@ -296,7 +297,8 @@ NodeOperations::Health Node::health() const {
           .lacks_space = disk != nullptr && disk->lacks_space(),
           .others_have_space = shards_->cluster().others_have_space(),
           .moves_clients = steering_ != nullptr && steering_->moves_clients(),
-          .awaits_access = !gate_.is_open()};
+          .awaits_access = !gate_.is_open(),
+          .awaits_connectors = !connectors_->start_wait().is_over()};
 }
 
 admin::ClusterFacts Node::cluster_page() const {

@@ -84,6 +84,8 @@ class Node {
   [[nodiscard]] admin::ClusterFacts cluster_page() const;
   [[nodiscard]] std::vector<const MetricSheet*> sheets() const;
   [[nodiscard]] NodeOperations::Health health() const;
+  // Lets clients and operators in. The service thread calls it.
+  void open_sockets();
   // Does what a node of a cluster has to do ten times a second.
   void watch_cluster();
   // Keeps a node that lacks shards from judging clients until it has all stored access records.

@@ -26,7 +26,19 @@ void Node::start() {
   service_.start();
   if (shards_->peers() == nullptr) {
     service_.post([this] { connectors_->start(); });
+    connectors_->start_wait().block();  // Until then, clients wait in the queues of the sockets.
   }
+  // A reload may change the listeners on that thread.
+  const auto opened = std::make_shared<std::promise<void>>();
+  const std::future<void> is_open = opened->get_future();
+  service_.post([this, opened] {
+    open_sockets();
+    opened->set_value();
+  });
+  is_open.wait();
+}
+
+void Node::open_sockets() {
   if (http_ != nullptr) {
     http_->start();
   }

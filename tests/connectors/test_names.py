@@ -194,7 +194,16 @@ class Cluster(NamesTest):
         edge = self.make_edge(self.node)
         edge.command = self.with_file(edge.command, LETTERS)
         edge.start()
-        self.wait(lambda: self.publish("$dead/a") == NOT_AUTHORIZED, "the reservation")
+        self.wait_until_ready(edge)
+        self.assertEqual(self.publish("$dead/a"), NOT_AUTHORIZED)
+
+    def test_a_node_waits_only_so_long_for_a_connector_that_its_owner_lacks(self):
+        edge = self.make_edge(self.node)
+        edge.command = self.with_file(edge.command, connector("hook", **self.options))
+        edge.start()
+        self.wait(lambda: edge.metric("godwit_not_ready", reason="connectors") == 1, "the reason")
+        self.wait_until_ready(edge)
+        self.wait_for_event(edge, "ready_without_connector", connector="hook")
 
 
 if __name__ == "__main__":

@@ -8,6 +8,7 @@
 #include "broker/admin/api/arguments.h"
 #include "broker/admin/api/call.h"
 #include "broker/admin/api/connectors/reservation.h"
+#include "broker/admin/api/connectors/survey.h"
 #include "broker/admin/api/continuation.h"
 #include "broker/admin/api/openapi.h"
 #include "broker/http/conditions.h"
@@ -197,10 +198,18 @@ void Api::serve_edge(RelayQuestion question,
 }
 
 void Api::prepare_letters(LetterStep step, const LetterStepDone& done) {
-  if (!letter_steps_.post([this, step, done] {
+  if (!own_steps_.post([this, step, done] {
         done(take_letter_step(Call(needs_.agent, {}, Json::object()), step));
       })) {
     done(too_busy());
+  }
+}
+
+void Api::find_settled(const SettledFound& done) {
+  if (!own_steps_.post([this, done] {
+        done(find_settled_connectors(Call(needs_.agent, {}, Json::object())));
+      })) {
+    done({});
   }
 }
 

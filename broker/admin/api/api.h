@@ -46,11 +46,12 @@ class Api final : public http::Service {
   void serve(Request request, const http::Peer& peer, std::function<void(Response)> reply) override;
 
   void prepare_letters(LetterStep step, const LetterStepDone& done);
+  void find_settled(const SettledFound& done);
 
   // Returns when no handler runs. The owner calls it after Visits::stop.
   void stop() {
     workers_.stop();
-    letter_steps_.stop();
+    own_steps_.stop();
   }
 
  private:
@@ -76,7 +77,7 @@ class Api final : public http::Service {
   std::map<std::string_view, Metric*> outcomes_;
   Workers workers_{"admin"};
   // Requests for connectors wait for these steps, and may have taken all other threads.
-  Workers letter_steps_{"admin"};
+  Workers own_steps_{"admin"};
 };
 
 }  // namespace godwit::admin

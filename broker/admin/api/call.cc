@@ -80,7 +80,7 @@ bool Call::is_ready() const {
   Readiness readiness = Readiness::kStarting;
   static_cast<void>(visits().service([&] { readiness = host().operations().readiness(); }));
   return readiness == Readiness::kReady || readiness == Readiness::kDiskSpace ||
-         readiness == Readiness::kRebalancing;
+         readiness == Readiness::kRebalancing || readiness == Readiness::kConnectors;
 }
 
 std::optional<ShardId> Call::only_shard(const Route& route) const {

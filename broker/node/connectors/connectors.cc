@@ -84,13 +84,33 @@ Connectors::Connectors(const config::Config& config, const Needs& needs)
           .cluster_name = front::public_name(shards_.placement_key),
           .directory = config.has_disk() ? config.storage.directory : std::string(),
           .limits = config.limits.session.codec},
+      start_wait_(plan_connectors(config, {}), needs.log),
       config_(config) {}
 
 void Connectors::start() {
   needs_.access.when_in_force([this] {
-    is_started_ = true;
-    look();
+    if (!std::exchange(is_started_, true)) {
+      look_at_start({});
+    }
   });
+}
+
+// While the start waits, each answer of the cluster brings the next look.
+void Connectors::look_at_start(const std::set<std::string>& settled) {
+  look();
+  const std::lock_guard lock(mutex_);
+  const bool may_run = needs_.shards.cluster().has(membership::Feature::kConnectors);
+  start_wait_.look(
+      [&](const std::string& name) {
+        return !may_run || !plan_.contains(name) ||
+               (name == kLettersName ? letter_topics_.are_settled() : settled.contains(name));
+      },
+      needs_.clock.now());
+  if (!start_wait_.is_over() && !is_stopped_) {
+    needs_.find_settled([this](const std::set<std::string>& found) {
+      needs_.service.post([this, found] { look_at_start(found); });
+    });
+  }
 }
 
 void Connectors::configure(const config::Config& config) {

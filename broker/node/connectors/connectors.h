@@ -11,12 +11,14 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "broker/node/admin/live_access.h"
 #include "broker/node/connectors/letter_topics.h"
 #include "broker/node/connectors/slot.h"
+#include "broker/node/connectors/start_wait.h"
 #include "broker/node/connectors/survey.h"
 
 namespace godwit::node {
@@ -32,6 +34,7 @@ class Connectors final : public connector::Control {
     net::ServiceThread& service;
     net::IoMailbox& front;
     std::function<void(admin::LetterStep, const admin::LetterStepDone&)> prepare_letters;
+    std::function<void(const admin::SettledFound&)> find_settled;
   };
   Connectors(const config::Config& config, const Needs& needs);
 
@@ -42,6 +45,7 @@ class Connectors final : public connector::Control {
   // Call this every second, and in a cluster ten times as often.
   void look();
   [[nodiscard]] bool knows_letter_topics() const { return letter_topics_.are_known(); }
+  [[nodiscard]] const StartWait& start_wait() const { return start_wait_; }
   // Returns when all threads of connectors have ended.
   void stop();
   // The sheet is valid until the service thread does something else.
@@ -59,6 +63,7 @@ class Connectors final : public connector::Control {
  private:
   [[nodiscard]] Result<connector::Definition> definition_of(std::string_view name) const;
   void look_at_letters();
+  void look_at_start(const std::set<std::string>& settled);
   void follow(const Survey& survey);
   void add_slot(std::string_view connector, std::uint8_t index);
   [[nodiscard]] ConnectorSlot::Facts facts_of(const std::string& name, const Survey& survey) const;
@@ -71,6 +76,7 @@ class Connectors final : public connector::Control {
   LetterTopics letter_topics_{needs_.shards.has_letter_queue()};
   std::optional<records::LetterFlow> letter_flow_;  // The shards were told this.
   bool has_letters_ = false;                        // This is from the last survey.
+  StartWait start_wait_;
   bool is_started_ = false;
   bool is_surveying_ = false;
   Instant idle_until_;

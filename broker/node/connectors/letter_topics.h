@@ -40,6 +40,8 @@ class LetterTopics {
   [[nodiscard]] bool are_presumed() const { return has_queue_ || had_former_member_; }
   // Returns false while the topics are open here although the cluster may have letters.
   [[nodiscard]] bool are_known() const;
+  // Says whether the topics are reserved, or a client's data is in the way.
+  [[nodiscard]] bool are_settled() const { return !obstacle() || are_taken_; }
   [[nodiscard]] records::LetterFlow flow(Instant now) const;
   // Returns why no queue may be made yet. The text is empty during the first attempt.
   [[nodiscard]] std::optional<std::string> obstacle() const;

@@ -48,9 +48,9 @@ void Listeners::bind(const config::Config& config, const config::TlsContexts& co
       ++number;
     }
   }
-  if (!udp_.empty()) {
+  if (!udp_.listeners.empty()) {
     udp_thread_ = &udp_thread;
-    udp_thread.post_always(net::DatagramSetup{std::exchange(udp_, {}), contexts});
+    udp_.contexts = contexts;
   }
 }
 
@@ -93,15 +93,19 @@ Result<std::string, net::ListenError> Listeners::open_udp(const Configured& want
   if (!socket) {
     return fail(socket.error());
   }
-  udp_.push_back({.socket = std::move(*socket),
-                  .number = static_cast<std::uint16_t>(wanted.number),
-                  .answered_early = wanted.config.durability == config::Durability::kMemory});
-  return udp_.back().socket->address();
+  udp_.listeners.push_back(
+      {.socket = std::move(*socket),
+       .number = static_cast<std::uint16_t>(wanted.number),
+       .answered_early = wanted.config.durability == config::Durability::kMemory});
+  return udp_.listeners.back().socket->address();
 }
 
 void Listeners::start() {
   for (const Numbered& one : listeners_) {
     one.listener->start();
+  }
+  if (udp_thread_ != nullptr) {
+    udp_thread_->post_always(std::exchange(udp_, {}));
   }
 }
 
@@ -122,7 +126,9 @@ void Listeners::set_tls(const config::TlsContexts& contexts) {
   for (net::IoMailbox* thread : threads_) {
     thread->post_always(revocations);
   }
-  if (udp_thread_ != nullptr) {
+  if (!udp_.listeners.empty()) {
+    udp_.contexts = contexts;
+  } else if (udp_thread_ != nullptr) {
     udp_thread_->post_always(net::DatagramSetup{{}, contexts});
   }
 }

@@ -4,7 +4,7 @@
 // number, which the I/O threads map to its name.
 //
 // Owner: the node, which destroys it after the service thread has stopped. Thread: the owner's; the
-// service thread may also call set_tls.
+// service thread calls `start` and `set_tls`.
 #pragma once
 
 #include <memory>
@@ -32,7 +32,7 @@ struct BoundAddress {
 class Listeners {
  public:
   // Binds all listeners, and adds a problem for each listener that fails. The thread of
-  // `udp_thread` gets the UDP sockets, and serves them as long as it runs.
+  // `udp_thread` gets the UDP sockets at the start, and serves them as long as it runs.
   void bind(const config::Config& config, const config::TlsContexts& contexts,
             const net::Listener::Needs& needs, net::IoMailbox& udp_thread, Problems& problems);
   // These I/O threads get the revocation lists of each reload.
@@ -66,7 +66,7 @@ class Listeners {
   Result<std::string, net::ListenError> open_udp(const Configured& wanted,
                                                  const config::BindAddress& address);
 
-  std::vector<net::UdpListener> udp_;     // It is empty again after `bind`.
+  net::DatagramSetup udp_;                // It is empty again after `start`.
   net::IoMailbox* udp_thread_ = nullptr;  // It is null without UDP sockets.
   std::vector<net::IoMailbox*> threads_;
   std::vector<Numbered> listeners_;

@@ -20,6 +20,9 @@ admin::Readiness NodeOperations::readiness() const {
   if (health.awaits_access) {
     return Readiness::kOutlines;
   }
+  if (health.awaits_connectors) {
+    return Readiness::kConnectors;
+  }
   if (health.moves_clients) {
     return Readiness::kRebalancing;
   }

@@ -26,6 +26,7 @@ class NodeOperations final : public admin::Operations {
     bool others_have_space = false;
     bool moves_clients = false;
     bool awaits_access = false;  // The stored users, rules and bans are not in force yet.
+    bool awaits_connectors = false;
   };
   using HealthNow = std::function<Health()>;
   using Cluster = std::function<admin::ClusterFacts()>;

@@ -105,6 +105,22 @@ Outcome<Sighting> await_connector(const Call& call,
   }
 }
 
+std::set<std::string> find_settled_connectors(const Call& call) {
+  const auto is_stuck = [](const PartSighting& part) {
+    const connector::Status& its = part.status;
+    return !its.is_subscribed && (its.state == "blocked" || its.state == "undefined");
+  };
+  std::set<std::string> settled;
+  if (pause_between_surveys(call, kNever)) {
+    for (const auto& [name, seen] : survey_connectors(call).connectors) {
+      if (seen.status.is_subscribed || std::ranges::any_of(seen.parts, is_stuck)) {
+        settled.insert(name);
+      }
+    }
+  }
+  return settled;
+}
+
 std::string session_of_connector(const std::string& name) {
   return std::string(mqtt::kConnectorPrefix) + name;
 }

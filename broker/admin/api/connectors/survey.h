@@ -40,6 +40,9 @@ struct ConnectorSurvey {
 [[nodiscard]] Outcome<Sighting> await_connector(
     const Call& call, const std::function<bool(const Sighting&)>& condition, std::string otherwise);
 
+// Asks after a pause, and returns what SettledFound describes.
+[[nodiscard]] std::set<std::string> find_settled_connectors(const Call& call);
+
 [[nodiscard]] std::string session_of_connector(const std::string& name);
 [[nodiscard]] std::string session_of_part(const Call& call, const std::string& name,
                                           std::uint8_t index);
