@@ -21,6 +21,7 @@ PACKAGES = {
     "kubectl": f"kubernetes-client={KUBERNETES}",
     "kubelet": f"kubernetes-node={KUBERNETES}",
 }
+OAUTH2_PROXY = "oauth2-proxy=7.15.1"  # It signs people on to the page.
 RABBITMQ = "rabbitmq-server=4.2.5"  # The tests of connectors and `./dev bench steady --peers` need it.
 LIBRDKAFKA = "librdkafka=2.14.1"  # It can log in to Kafka 4 by SCRAM.
 

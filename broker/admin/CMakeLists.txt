@@ -8,7 +8,7 @@ add_room(admin
           api/connectors/letter.cc api/connectors/letter_queue.cc api/connectors/letter_routes.cc
           api/connectors/letter_sweep.cc api/connectors/requeues.cc api/connectors/skip.cc api/connectors/survey.cc
           api/connectors/reservation.cc
-          api/access/access_routes.cc api/access/records.cc api/access/user_end.cc
+          api/access/access_routes.cc api/access/callers.cc api/access/records.cc api/access/user_end.cc
           api/access/user_import_routes.cc api/access/user_routes.cc
           api/routes/client_routes.cc api/routes/explanation.cc api/routes/listener_routes.cc
           api/routes/list_routes.cc api/routes/lookup.cc api/routes/message_routes.cc
@@ -31,7 +31,7 @@ add_room(admin
           api/connectors/connector_changes.h api/connectors/letter.h api/connectors/letter_queue.h
           api/connectors/letter_sweep.h api/connectors/requeues.h api/connectors/skip.h api/connectors/survey.h
           api/routes/explanation.h api/routes/lookup.h api/routes/publishing.h
-          api/routes/session_change.h api/access/records.h api/access/user_end.h
+          api/routes/session_change.h api/access/callers.h api/access/records.h api/access/user_end.h
           api/history/history_read.h api/history/plot.h api/history/replay.h
           metrics/metric_sums.h metrics/metrics_text.h metrics/process_metrics.h
           metrics/history.h metrics/sys_topics.h metrics/thread_times.h

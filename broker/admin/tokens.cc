@@ -52,7 +52,7 @@ Result<Tokens, std::vector<Error>> Tokens::parse(std::string_view text,
         hash.find_first_not_of("0123456789abcdef") != std::string::npos) {
       fault = "this is no line of `godwit token`, which writes NAME:ROLE:HASH";
     } else if (!role) {
-      fault = "the role must be look, steer or all, or viewer, operator or admin";
+      fault = "the role must be look, steer or all, or viewer, operator, admin or backup";
     } else if (!names.insert(name).second ||
                !tokens.by_hash_.emplace(hash, Operator{std::string(name), *role}).second) {
       fault = "an earlier line has the same name or the same token";
@@ -92,7 +92,7 @@ std::vector<std::string> Tokens::revoked_by(const Tokens& next) const {
   std::vector<std::string> names;
   for (const auto& [hash, who] : by_hash_) {
     const auto found = next.by_hash_.find(hash);
-    if (found == next.by_hash_.end() || found->second.role < who.role) {
+    if (found == next.by_hash_.end() || !includes(found->second.role, who.role)) {
       names.push_back(who.name);
     }
   }

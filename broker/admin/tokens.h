@@ -17,11 +17,17 @@
 
 namespace godwit::admin {
 
-// Each role may do what the earlier ones may.
-enum class Role : std::uint8_t { kLook, kSteer, kAll };
-inline constexpr std::array<std::string_view, 3> kRoleNames{"look", "steer", "all"};
+// Each of the first three roles may do what the earlier ones may. kBackup may only make backups.
+enum class Role : std::uint8_t { kLook, kSteer, kAll, kBackup };
+inline constexpr std::array<std::string_view, 4> kRoleNames{"look", "steer", "all", "backup"};
 // These names are read too. Files and answers have the first ones, which every version knows.
-inline constexpr std::array<std::string_view, 3> kUsualRoleNames{"viewer", "operator", "admin"};
+inline constexpr std::array<std::string_view, 4> kUsualRoleNames{"viewer", "operator", "admin",
+                                                                 "backup"};
+
+// Returns whether `role` may do all that `other` may.
+[[nodiscard]] constexpr bool includes(Role role, Role other) {
+  return role == other || role == Role::kAll || (role == Role::kSteer && other == Role::kLook);
+}
 
 [[nodiscard]] constexpr std::string_view name_of(Role role) {
   return kRoleNames.at(static_cast<std::size_t>(role));
@@ -31,6 +37,7 @@ inline constexpr std::array<std::string_view, 3> kUsualRoleNames{"viewer", "oper
 struct Operator {
   std::string name;
   Role role = Role::kLook;
+  std::string authenticator = {};  // It is empty unless a person has signed on.
 };
 
 class Tokens {

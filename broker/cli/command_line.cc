@@ -43,7 +43,7 @@ class CommandLine {
 
   Command parse(int argc, const char* const* argv) {
     const std::vector<const char*> words =
-        with_empty_values(with_joined_properties({argv, argv + argc}));
+        with_default_verb(with_empty_values(with_joined_properties({argv, argv + argc})));
     try {
       app_.parse(static_cast<int>(words.size()), words.data());
     } catch (const CLI::Success& asked) {  // Help.

@@ -140,6 +140,14 @@ struct TracingConfig {
   std::uint32_t spans_per_second_max = 1'000;
 };
 
+struct SignOnConfig {
+  std::string authenticator = {};  // Empty: nobody signs on.
+  std::string header = "Authorization";
+  std::vector<std::string> viewers = {};
+  std::vector<std::string> operators = {};
+  std::vector<std::string> admins = {};
+};
+
 struct AccessConfig {
   bool allow_anonymous = false;
   std::string password_file;
@@ -147,6 +155,15 @@ struct AccessConfig {
   std::uint16_t authentication_threads = 1;
   std::string first_user = {};  // This secret is NAME:PASSWORD, or empty.
   std::vector<login::Definition> authenticators = {};
+  SignOnConfig sign_on = {};
+
+  // The authenticator of the sign-on lets no client in.
+  [[nodiscard]] bool serves_clients(const login::Definition& one) const {
+    return one.name != sign_on.authenticator;
+  }
+  [[nodiscard]] bool has_authenticators_for_clients() const {
+    return authenticators.size() > (sign_on.authenticator.empty() ? 0U : 1U);
+  }
 };
 
 enum class LogFormat : std::uint8_t { kLogfmt, kJson };
@@ -295,6 +312,11 @@ struct Config {
   ConnectorSettings connector_settings = {};
 
   [[nodiscard]] bool has_disk() const { return storage.enabled && !cluster.is_edge(); }
+  // Every program of this machine may administer the node.
+  [[nodiscard]] bool has_open_administration() const {
+    return profile == Profile::kDevelopment && http.tokens_file.empty() &&
+           access.sign_on.authenticator.empty();
+  }
 };
 
 }  // namespace godwit::config

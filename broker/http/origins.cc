@@ -35,6 +35,12 @@ bool is_same_origin(const Request& request) {
   return !host.empty() && (vouches || names_equal(host, request.field("Host")));
 }
 
+bool is_from_own_page(const Request& request) {
+  // "none" is an address that the user has typed.
+  const std::string_view site = request.field("Sec-Fetch-Site");
+  return (site.empty() || site == "same-origin" || site == "none") && is_same_origin(request);
+}
+
 bool is_from_this_machine(const Request& request) {
   const std::string* origin = find_field(request.fields, "Origin");
   return is_loopback(request.field("Host")) && is_same_origin(request) &&

@@ -12,12 +12,6 @@ constexpr std::size_t kUserNameBytesMax = 256;
 // A later end would overflow an Instant.
 constexpr std::uint64_t kCenturyMilliseconds = 100ULL * 365 * 24 * 3'600 * 1'000;
 
-bool is_usable_name(std::string_view name) {
-  const auto is_control = [](unsigned char c) { return c < 0x20 || c == 0x7F; };
-  return !name.empty() && name.size() <= kUserNameBytesMax && !mqtt::find_invalid_utf8(name) &&
-         std::ranges::none_of(name, is_control);
-}
-
 access::LoginEnd end_of(const Definition& definition, std::uint64_t ends, const Moment& moment) {
   const std::uint64_t left = ends - moment.milliseconds_since_1970;
   if (!definition.disconnect_at_expiry || left > kCenturyMilliseconds) {
@@ -30,9 +24,18 @@ access::LoginEnd end_of(const Definition& definition, std::uint64_t ends, const 
 
 }  // namespace
 
-Result<Accepted> check_answer(const Definition& definition, Answer answer) {
-  if (!is_usable_name(answer.user_name)) {
+Result<void> check_user_name(std::string_view name) {
+  const auto is_control = [](unsigned char c) { return c < 0x20 || c == 0x7F; };
+  if (name.empty() || name.size() > kUserNameBytesMax || mqtt::find_invalid_utf8(name) ||
+      std::ranges::any_of(name, is_control)) {
     return fail(Error{"the user name is empty, longer than 256 bytes, or not plain text"});
+  }
+  return {};
+}
+
+Result<Accepted> check_answer(const Definition& definition, Answer answer) {
+  if (const auto usable = check_user_name(answer.user_name); !usable) {
+    return fail(usable.error());
   }
   if (answer.user_name.starts_with('$')) {
     return fail(Error{"the user name begins with $, which is reserved"});

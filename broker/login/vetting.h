@@ -23,6 +23,7 @@ struct Accepted {
   }
 };
 
+[[nodiscard]] Result<void> check_user_name(std::string_view name);
 // Checks the user name and the grant. The result may be cached.
 [[nodiscard]] Result<Accepted> check_answer(const Definition& definition, Answer answer);
 

@@ -115,7 +115,8 @@ Node::Node(config::Loaded loaded, const Needs& needs, std::unique_ptr<ShardStore
            .has_feature = [this](auto feature) { return shards_->cluster().has(feature); },
            .keys_changed = [this] { service_.post([this] { access_.forget_gateway_logins(); }); },
            .listener_names = config::listener_names(config_.listeners),
-           .directory = config_.has_disk() ? config_.storage.directory : ""}),
+           .directory = config_.has_disk() ? config_.storage.directory : "",
+           .sign_on = config_.access.sign_on.authenticator}),
       spans_(config_, files_.tracing_ca, needs.clock, needs.sink),
       connections_max_(os::connections_that_fit(
           config_.limits.connections_max, os::raise_open_files_limit(), files_of_others(config_))),
@@ -259,8 +260,8 @@ void Node::build_administration(config::Origins origins) {
                       steering_.get(), backups_.get(), mailboxes(), config_.cluster.self,
                       [this] { return reload_->everything(); }, [this] { return reload_->shown(); },
                       listeners, connectors_.get()},
-      sha256_, service_metrics_);
-  administration_->set_tokens(files_.tokens, config_);
+      sha256_, chain_, service_metrics_);
+  administration_->set_callers(files_.tokens, config_);
   for (net::HttpServer* server : {http_.get(), control_.get()}) {
     if (server != nullptr) {
       administration_->serve_by(*server);
@@ -404,9 +405,11 @@ void Node::build_http() {
   if (config_.http.bind == config::kHttpOff) {
     return;
   }
-  http_ = std::make_unique<net::HttpServer>(
-      net::HttpServerSettings{.connections_max = config_.http.connections_max}, service_,
-      open_pages_, service_metrics_);
+  net::HttpServerSettings settings{.connections_max = config_.http.connections_max};
+  if (!config_.access.sign_on.authenticator.empty()) {
+    settings.head_bytes_max = Administration::kSignOnHeadBytesMax;
+  }
+  http_ = std::make_unique<net::HttpServer>(settings, service_, open_pages_, service_metrics_);
   http_->set_tls(files_.certificates.http);
 }
 

@@ -199,7 +199,7 @@ void Reload::apply(const config::Config& wanted, const config::LoadedFiles& file
   needs_.sink.set_level(wanted.log.level);
   needs_.sink.set_format(wanted.log.format);
   needs_.access.set_files(files.access, wanted);
-  needs_.administration.set_tokens(files.tokens, wanted);
+  needs_.administration.set_callers(files.tokens, wanted);
   needs_.connectors.configure(wanted);
   needs_.access.set_rates(front::RatePlan::make(wanted.rates, wanted.flapping));
   tokens_ = files.tokens;

@@ -150,9 +150,10 @@ void log_start(const Log& log, const config::Config& config, const config::Acces
                         {"pid", std::to_string(::getpid())},
                         {"io_threads", std::to_string(config.io_threads)}});
   if (config.profile == config::Profile::kDevelopment) {
-    log.warn("development_mode", {{"detail",
-                                   "every client on this machine is let in, and so is every "
-                                   "operator unless http.tokens_file is set; not for production"}});
+    log.warn("development_mode",
+             {{"detail",
+               "every client on this machine is let in, and so is every "
+               "operator unless http.tokens_file or http.sign_on is set; not for production"}});
   }
   log_resources(log, config);
   log_threads(log, config);

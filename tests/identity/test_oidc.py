@@ -5,22 +5,13 @@ import unittest
 import urllib.parse
 import urllib.request
 
-from clients.matrix import build
+from identity import real_provider
 from identity.harness import NOT_AUTHORIZED, IdentityTest, authenticator
 from identity.tokens import new_key
 from kit.broker import DEADLINE_SECONDS
-from kit.folder_lock import locked
-from kit.programs import Program
 from kit.reserved_ports import reserve_ports
 
 AUDIENCE = "urn:example:godwit"
-INSTALLED = build.OUT / "oidc"
-
-
-def setUpModule():
-    files = tuple(f"../../identity/oidc/{name}" for name in (*build.NODE_FILES, "provider.mjs"))
-    with locked(INSTALLED):
-        build.build(build.Target("oidc", files, "oidc/node_modules", build.node().command, folder=INSTALLED))
 
 
 class RealProvider(IdentityTest):
@@ -29,12 +20,7 @@ class RealProvider(IdentityTest):
         self.issuer = f"http://127.0.0.1:{self.port}"
 
     def start_provider(self, algorithm, *keys):
-        file = self.make_folder() / "keys.json"
-        file.write_text(json.dumps({"keys": [json.loads(key.export_private()) for key in keys]}))
-        provider = Program(["node", str(INSTALLED / "provider.mjs"), str(self.port), algorithm, str(file)])
-        self.addCleanup(provider.kill)
-        provider.wait_for_line("ready")
-        return provider
+        return real_provider.start(self, "provider.mjs", self.port, algorithm, real_provider.key_file(self.make_folder(), *keys))
 
     def start_broker(self):
         config = authenticator("fleet", "jwt", jwks_url=f"{self.issuer}/jwks", issuer=self.issuer, audience=AUDIENCE,

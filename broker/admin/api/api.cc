@@ -12,8 +12,6 @@
 #include "broker/admin/api/continuation.h"
 #include "broker/admin/api/openapi.h"
 #include "broker/http/conditions.h"
-#include "broker/http/origins.h"
-#include "broker/http/parts.h"
 
 namespace godwit::admin {
 namespace {
@@ -70,36 +68,8 @@ Api::Api(const Needs& needs) : needs_(needs) {
   std::ranges::for_each(kProblemKinds, add, &ProblemKind::name);
 }
 
-Outcome<Operator> Api::authenticate(const Request& request, const http::Peer& peer) const {
-  if (peer.is_local) {
-    return Operator{"(local)", Role::kAll};
-  }
-  if (is_open_) {
-    if (!http::is_from_this_machine(request)) {
-      return problem(kForbidden,
-                     "Development mode serves only its own page, and only as localhost or by a "
-                     "loopback address. For anything else, name tokens in http.tokens_file.");
-    }
-    return Operator{"(development)", Role::kAll};
-  }
-  if (tokens_.empty()) {
-    return problem(kUnauthenticated,
-                   "This node knows no token. Make one with `godwit token`, and name its file in "
-                   "http.tokens_file.");
-  }
-  const auto token = http::credentials_in(request.field("Authorization"), "Bearer");
-  if (!token) {
-    return problem(kUnauthenticated, "Send the header field `Authorization: Bearer TOKEN`.");
-  }
-  const Operator* who = tokens_.find(needs_.sha256.hash(as_bytes(*token)));
-  if (who == nullptr) {
-    return problem(kUnauthenticated, "The token is not in this node's http.tokens_file.");
-  }
-  return *who;
-}
-
 Outcome<Api::Admitted> Api::admit(const Request& request, const http::Peer& peer) const {
-  auto who = authenticate(request, peer);
+  auto who = callers_.identify(request, peer);
   if (!who) {
     return fail(std::move(who.error()));
   }
@@ -112,9 +82,11 @@ Outcome<Api::Admitted> Api::admit(const Request& request, const http::Peer& peer
   if (route == here.end()) {
     return problem(kWrongMethod, "The header field Allow lists the methods of this path.");
   }
-  if (who->role < (*route)->role) {
-    return problem(kForbidden, fmt::format("This needs the role {}, and the token {} has {}.",
-                                           name_of((*route)->role), who->name, name_of(who->role)));
+  if (!includes(who->role, (*route)->serves_backups ? Role::kBackup : (*route)->role)) {
+    return problem(
+        kForbidden,
+        fmt::format("This needs the role {}, and {}{} has {}.", name_of((*route)->role),
+                    who->authenticator.empty() ? "the token " : "", who->name, name_of(who->role)));
   }
   return Admitted{*route, *std::move(who)};
 }
@@ -162,7 +134,7 @@ Response Api::refuse(const Request& request, const http::Peer& peer, const Probl
     std::ranges::transform(routes_at(request.target), std::back_inserter(methods), &Route::method);
     response.fields.push_back({"Allow", fmt::to_string(fmt::join(methods, ", "))});
   } else if (why.kind.status == kUnauthenticated.status) {
-    response.fields.push_back({"WWW-Authenticate", "Bearer"});
+    response.fields.push_back({"WWW-Authenticate", callers_.challenge_for(request)});
   }
   return response;
 }
@@ -222,11 +194,14 @@ Response Api::run(const Admitted& admitted, const Request& request, const http::
   Call call(needs_.agent, admitted.who, *arguments);
   Outcome<Response> outcome = respond_anywhere(call, route, request);
   if (route.is_audited) {
-    needs_.audit.info("admin_act", {{"who", admitted.who.name},
-                                    {"peer", peer.name},
-                                    {"act", fmt::format("{} {}", route.method, route.path)},
-                                    {"arguments", audited_arguments(route, *arguments)},
-                                    {"outcome", outcome ? kDone : outcome.error().kind.name}});
+    // A person may have the name of a token.
+    const std::string& by = admitted.who.authenticator;
+    const Log audit = by.empty() ? needs_.audit : needs_.audit.with("authenticator", by);
+    audit.info("admin_act", {{"who", admitted.who.name},
+                             {"peer", peer.name},
+                             {"act", fmt::format("{} {}", route.method, route.path)},
+                             {"arguments", audited_arguments(route, *arguments)},
+                             {"outcome", outcome ? kDone : outcome.error().kind.name}});
   }
   Response response = count(std::move(outcome));
   if (std::string ignored = http::ignored_fields(request, false); !ignored.empty()) {

@@ -1,4 +1,4 @@
-// The Api serves the administration over HTTP: it checks token and role, runs the handler of the
+// The Api serves the administration over HTTP: it checks caller and role, runs the handler of the
 // route on a thread of its own, and writes the audit line.
 //
 // The application owns it, and connects it to the HTTP servers. Each function names its thread.
@@ -12,6 +12,7 @@
 #include "base/telemetry/log.h"
 #include "base/telemetry/metrics.h"
 #include "broker/admin/agent/agent.h"
+#include "broker/admin/api/access/callers.h"
 #include "broker/admin/api/connectors/letter_step.h"
 #include "broker/admin/api/route.h"
 #include "broker/admin/handlers.h"
@@ -35,11 +36,7 @@ class Api final : public http::Service {
   explicit Api(const Needs& needs);
 
   // The service thread calls these four functions.
-  // If the API `is_open`, programs of this machine need no token; it then listens on loopback only.
-  void set_tokens(Tokens tokens, bool is_open) {
-    tokens_ = std::move(tokens);
-    is_open_ = is_open;
-  }
+  void set_callers(Callers::Settings settings) { callers_.set(std::move(settings)); }
   [[nodiscard]] Result<std::size_t, Response> screen(const http::Head& head,
                                                      const http::Peer& peer) override;
   [[nodiscard]] Response refuse(const http::Refusal& refusal) override;
@@ -60,8 +57,6 @@ class Api final : public http::Service {
     Operator who;
   };
 
-  [[nodiscard]] Outcome<Operator> authenticate(const Request& request,
-                                               const http::Peer& peer) const;
   [[nodiscard]] Outcome<Admitted> admit(const Request& request, const http::Peer& peer) const;
   [[nodiscard]] Response refuse(const Request& request, const http::Peer& peer, const Problem& why);
   [[nodiscard]] Response run(const Admitted& admitted, const Request& request,
@@ -71,8 +66,7 @@ class Api final : public http::Service {
   [[nodiscard]] Response count(Outcome<Response> outcome);
 
   const Needs needs_;
-  Tokens tokens_;
-  bool is_open_ = false;
+  Callers callers_{needs_.sha256};
   std::mutex metrics_mutex_;  // Several threads write the counters.
   std::map<std::string_view, Metric*> outcomes_;
   Workers workers_{"admin"};

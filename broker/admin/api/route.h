@@ -62,6 +62,7 @@ struct Route {
   bool needs_storage = false;
   // The handler reads only the shard of this argument: a client id, or a topic without wildcards.
   std::string_view shard_by = {};
+  bool serves_backups = false;  // The role kBackup may call it too.
 
   enum class Place : std::uint8_t { kPath, kQuery, kBody };
   [[nodiscard]] Place place_of(const Parameter& parameter) const;

@@ -25,7 +25,7 @@ bool is_one_word(std::string_view text) {
 }
 
 Result<std::string> read_token(const std::string& file) {
-  constexpr std::size_t kBytesMax = 4'096;
+  constexpr std::size_t kBytesMax = 32'768;  // It may be the signed token of a person.
   auto text = os::read_text_file(file, kBytesMax);
   if (!text) {
     return text;
@@ -62,6 +62,21 @@ Result<net::HttpEndpoint> endpoint_of(const RemoteNode& remote) {
                            remote.ca_file};
 }
 
+Result<net::HttpEndpoint, Problems> socket_of(const config::ConfigSources& sources,
+                                              const std::string& directory) {
+  auto config = directory.empty() ? config::load_config(sources) : config::Config();
+  if (!config) {
+    return fail(std::move(config.error()));
+  }
+  if (config->cluster.is_edge()) {
+    return fail(
+        Problems{Error{"an edge node has no directory, and so no socket for commands. Name its "
+                       "http.bind with --http, or run this on a storage node"}});
+  }
+  const std::string& own = directory.empty() ? config->storage.directory : directory;
+  return net::HttpEndpoint{.url = "http://localhost", .unix_socket = node::control_socket_in(own)};
+}
+
 Result<RunningNode, Problems> RunningNode::find(const config::ConfigSources& sources,
                                                 const std::string& directory,
                                                 const RemoteNode& remote) {
@@ -73,17 +88,11 @@ Result<RunningNode, Problems> RunningNode::find(const config::ConfigSources& sou
     }
     return RunningNode(*endpoint, *token);
   }
-  auto config = directory.empty() ? config::load_config(sources) : config::Config();
-  if (!config) {
-    return fail(std::move(config.error()));
+  const auto socket = socket_of(sources, directory);
+  if (!socket) {
+    return fail(socket.error());
   }
-  if (config->cluster.is_edge()) {
-    return fail(
-        Problems{Error{"an edge node has no directory, and so no socket for commands. Name its "
-                       "http.bind with --http, or run this on a storage node"}});
-  }
-  const std::string& own = directory.empty() ? config->storage.directory : directory;
-  return RunningNode({.url = "http://localhost", .unix_socket = node::control_socket_in(own)}, {});
+  return RunningNode(*socket, {});
 }
 
 Result<std::string, ApiFailure> RunningNode::fetch(http::Request request) const {
@@ -98,8 +107,7 @@ Result<std::string, ApiFailure> RunningNode::fetch(http::Request request) const 
         response.error().text +
         (!is_local_ ? "\n--http names the address that is the http.bind of a node. With TLS it "
                       "begins with https://, and --ca-file names the CA of the node's certificate."
-                    : "\nRun this on the machine of a running node, as root or as its user. "
-                      "--directory names its storage.directory, and --http another node.")});
+                    : '\n' + std::string(kLocalAdvice))});
   }
   if (response->status == 200) {
     return std::move(response->body);

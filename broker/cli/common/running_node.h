@@ -11,6 +11,10 @@
 
 namespace godwit::cli {
 
+inline constexpr std::string_view kLocalAdvice =
+    "Run this on the machine of a running node, as root or as its user. --directory names its "
+    "storage.directory, and --http another node.";
+
 struct ApiFailure {
   std::string text;
   unsigned status = 0;  // It is 0 if the node has not answered.
@@ -43,6 +47,10 @@ class RunningNode {
 
 // Takes HOST:PORT, or a URL.
 [[nodiscard]] Result<net::HttpEndpoint> endpoint_of(const RemoteNode& remote);
+
+// Returns the socket of the node on this machine. Reads the configuration if no directory is given.
+[[nodiscard]] Result<net::HttpEndpoint, Problems> socket_of(const config::ConfigSources& sources,
+                                                            const std::string& directory);
 
 // Prints why a command has failed while it ran, and returns the exit code for that.
 [[nodiscard]] int complain(std::string_view text);

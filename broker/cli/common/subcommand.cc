@@ -13,17 +13,6 @@ int run_command(const PrintCommand& command) {
   return is_written || to == stderr ? command.exit_code : os::kExitFailure;
 }
 
-CLI::Option* add_http_flags(CLI::App& app, RemoteNode& remote, const char* help) {
-  CLI::Option* http =
-      app.add_option("--http", remote.address, std::string(help) + "; a URL for TLS or a path")
-          ->type_name("HOST:PORT");
-  app.add_option("--ca-file", remote.ca_file, "Trust these CAs instead of the system's")
-      ->type_name("FILE")
-      ->needs(http)
-      ->check(CLI::ExistingFile.description(""));
-  return http;
-}
-
 void add_node_flags(CLI::App& app, config::ConfigSources& sources, std::string& directory,
                     RemoteNode& remote) {
   app.add_option("-c,--config", sources.file, "The configuration of the node on this machine")
@@ -31,8 +20,16 @@ void add_node_flags(CLI::App& app, config::ConfigSources& sources, std::string& 
   app.add_option("--directory", directory,
                  "Its storage.directory, if the configuration is not to be read")
       ->type_name("FOLDER");
-  CLI::Option* http = add_http_flags(app, remote, "Ask the node with this http.bind instead")
-                          ->excludes("--directory");
+  CLI::Option* http =
+      app.add_option("--http", remote.address,
+                     "Ask the node with this http.bind instead; a URL for TLS or a path")
+          ->type_name("HOST:PORT")
+          ->capture_default_str()
+          ->excludes("--directory");
+  app.add_option("--ca-file", remote.ca_file, "Trust these CAs instead of the system's")
+      ->type_name("FILE")
+      ->needs(http)
+      ->check(CLI::ExistingFile.description(""));
   app.add_option("--token-file", remote.token_file, "A file with the token for that node")
       ->type_name("FILE")
       ->needs(http);

@@ -79,9 +79,7 @@ struct RemoteNode {
   std::string ca_file = {};
 };
 
-// Adds --http and --ca-file, and returns the first.
-CLI::Option* add_http_flags(CLI::App& app, RemoteNode& remote, const char* help);
-// Adds the flags that say which node takes a command.
+// Adds the flags that say which node takes a command. Every command that asks a node has them.
 void add_node_flags(CLI::App& app, config::ConfigSources& sources, std::string& directory,
                     RemoteNode& remote);
 

@@ -9,14 +9,16 @@ namespace godwit::cli {
 namespace {
 
 constexpr const char* kClusterFooter =
-    "`status` works from any machine. The other commands run on the machine of any node, as "
-    "root or as the user of that node, or elsewhere with --http and a token."
+    "The commands run on the machine of any node, as root or as the user of that node, or "
+    "elsewhere with --http and a token. `status` needs no token."
     "\n\nExit codes: 0 done, 1 the node did not answer or the output could not be written, 2 the "
     "command line is wrong.";
 constexpr const char* kStatusFooter =
     "Asks one node for its page /cluster, and prints the members with their ids and disks, how far "
-    "each has copied its replicas, how many shards have no leader, and what to do. Only --check "
-    "gives the last two exit codes."
+    "each has copied its replicas, how many shards have no leader, and what to do. Without a flag "
+    "it "
+    "asks localhost:9883, and then the node of the configuration. Over --http, only a token shows "
+    "the filters that lost shards block. Only --check gives the last two exit codes."
     "\n\nExit codes: 0 done, 1 the node did not answer or the output could not be written, 2 the "
     "command line is wrong, 7 a node is down or not ready, 8 a shard has no leader.";
 constexpr const char* kRemoveFooter =
@@ -70,19 +72,11 @@ class ClusterSubcommand final : public Subcommand {
     app_.footer(kClusterFooter);
 
     status_.footer(kStatusFooter);
-    add_http_flags(status_, status_command_.remote, "Where a node serves HTTP: its http.bind")
-        ->capture_default_str();
     status_.add_flag("--json", status_command_.json, "Print the page itself instead of a table");
     status_.add_flag("--check", status_command_.check, "Say by the exit code whether all is well");
     status_.add_flag("--shards", status_command_.shards, "Also show which node has which shard");
-    status_
-        .add_option("--token-file", status_command_.remote.token_file,
-                    "A file with a token, to show the filters that lost shards block")
-        ->type_name("FILE");
-    status_
-        .add_option("--directory", status_command_.directory,
-                    "The storage.directory of a node on this machine, instead of the token")
-        ->type_name("FOLDER");
+    add_node_flags(status_, status_command_.sources, status_command_.directory,
+                   status_command_.remote);
 
     remove_.footer(kRemoveFooter);
     remove_
@@ -139,7 +133,9 @@ class ClusterSubcommand final : public Subcommand {
     if (copies_.parsed()) {
       return copies_command_;
     }
-    return status_.parsed() ? std::optional<Command>(status_command_) : std::nullopt;
+    ClusterStatusCommand status = status_command_;
+    status.has_address = status_.count("--http") > 0;
+    return status_.parsed() ? std::optional<Command>(status) : std::nullopt;
   }
 
  private:

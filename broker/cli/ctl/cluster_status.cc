@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/os/exit_code.h"
+#include "base/os/user_file.h"
 #include "broker/admin/cluster_page.h"
 #include "broker/cli/common/running_node.h"
 #include "broker/cli/common/table_text.h"
@@ -257,14 +258,12 @@ bool may_block(const admin::ClusterFacts& page) {
 }
 
 Result<admin::Json> ask_for_blocking(const ClusterStatusCommand& command) {
-  const bool has_token = !command.remote.token_file.empty();
   // The node on this machine may belong to another cluster than the one that --http names.
-  if (!has_token && command.directory.empty() &&
-      command.remote.address != ClusterStatusCommand().remote.address) {
-    return fail(Error{"they need --token-file or --directory."});
+  if (command.has_address && command.remote.token_file.empty()) {
+    return fail(Error{"they need --token-file, or --directory instead of --http."});
   }
   const auto node = RunningNode::find(command.sources, command.directory,
-                                      has_token ? command.remote : RemoteNode());
+                                      command.has_address ? command.remote : RemoteNode());
   if (!node) {
     return fail(node.error().front());
   }
@@ -309,6 +308,24 @@ std::string status_output(const ClusterStatusCommand& command, const std::string
          "subscribers.\n";
 }
 
+// Without any flag, the usual address comes before the configuration, as scripts expect.
+Result<net::HttpEndpoint, Problems> endpoint_for(const ClusterStatusCommand& command) {
+  if (!command.has_address && (!command.directory.empty() || command.sources.file)) {
+    return socket_of(command.sources, command.directory);
+  }
+  const auto address = endpoint_of(command.remote);
+  if (!address) {
+    return fail(Problems{address.error()});
+  }
+  if (!command.has_address && !net::HttpClient(*address).send({"GET", "/livez"}, kStatusDeadline)) {
+    if (auto socket = socket_of(command.sources, {});
+        socket && os::file_exists(socket->unix_socket)) {
+      return socket;
+    }
+  }
+  return *address;
+}
+
 }  // namespace
 
 Result<std::string> cluster_table(std::string_view page, bool with_shards) {
@@ -320,9 +337,9 @@ int cluster_verdict(std::string_view page) {
 }
 
 int run_command(const ClusterStatusCommand& command) {
-  const auto endpoint = endpoint_of(command.remote);
+  const auto endpoint = endpoint_for(command);
   if (!endpoint) {
-    return config::report({endpoint.error()});
+    return config::report(endpoint.error());
   }
   const net::HttpClient client(*endpoint);
   const auto get = [&](const std::string& path) -> Result<std::string> {
@@ -337,8 +354,11 @@ int run_command(const ClusterStatusCommand& command) {
   const auto page = get("/cluster");
   const auto table = page ? cluster_table(*page, command.shards) : page;
   if (!table) {
-    fmt::print(stderr, "godwit: {}{}\n--http names the address that is the http.bind of a node.\n",
-               page ? command.remote.address + ": " : "", table.error().text);
+    const bool is_local = !endpoint->unix_socket.empty();
+    const std::string& place = is_local ? endpoint->unix_socket : command.remote.address;
+    fmt::print(
+        stderr, "godwit: {}{}\n{}\n", page ? place + ": " : "", table.error().text,
+        is_local ? kLocalAdvice : "--http names the address that is the http.bind of a node.");
     return os::kExitFailure;
   }
   if (print_text(status_output(command, *page, *table)) != os::kExitOk) {

@@ -14,7 +14,7 @@ struct ClusterStatusCommand {
   bool json = false;   // If false, the output is a table.
   bool check = false;  // The exit code says how the cluster is.
   bool shards = false;
-  // Filters are not public. Without a token, they come from the node on this machine.
+  bool has_address = false;  // The address is given, and no default.
   std::string directory = {};
   config::ConfigSources sources = {};
 };

@@ -32,6 +32,9 @@ struct CtlCommand {
 // Returns the exit code.
 [[nodiscard]] int run_command(const CtlCommand& command);
 
+// Makes `godwit ctl queues list` of `godwit ctl queues`, and so for every noun that has a list.
+[[nodiscard]] std::vector<const char*> with_default_verb(std::vector<const char*> words);
+
 [[nodiscard]] std::unique_ptr<Subcommand> add_ctl(CLI::App& root);
 
 }  // namespace godwit::cli

@@ -20,7 +20,7 @@ constexpr const char* kCtlExitCodes =
     "there is no such thing, 5 the part of a node is missing, 6 the token does not allow it.";
 constexpr const char* kCtlFooter =
     "Any node answers for the whole cluster. On its machine, root and the node's own user need no "
-    "token. Elsewhere, give --http and --token-file.\n\n";
+    "token. Elsewhere, give --http and --token-file. A noun without a verb gives its list.\n\n";
 
 using Noun = std::pair<std::string_view, const char*>;
 constexpr std::array kNouns{
@@ -206,6 +206,19 @@ class CtlSubcommand final : public Subcommand {
 };
 
 }  // namespace
+
+std::vector<const char*> with_default_verb(std::vector<const char*> words) {
+  if (words.size() < 3 || std::string_view(words[1]) != "ctl") {
+    return words;
+  }
+  const std::string_view next = words.size() > 3 ? words[3] : "-";
+  const std::string command = std::string(words[2]) + " list";
+  if (next.starts_with('-') && next != "-h" && next != "--help" &&
+      std::ranges::count(admin::routes(), command, &admin::Route::command) > 0) {
+    words.insert(words.begin() + 3, "list");
+  }
+  return words;
+}
 
 std::unique_ptr<Subcommand> add_ctl(CLI::App& root) {
   return std::make_unique<CtlSubcommand>(root);

@@ -42,8 +42,8 @@ constexpr const char* kTokenFooter =
     "Prints a new token once, and keeps only its hash in the file. An earlier token of that name "
     "ends. Name the file in http.tokens_file of every node, and reload them. The role viewer (or "
     "look) may read, operator (steer) may also change clients and messages, and admin (all) may "
-    "also change users, rules and the cluster. `godwit passwd --token` makes the tokens of the "
-    "HTTP gateway.\n\n"
+    "also change users, rules and the cluster. The role backup may only make backups. `godwit "
+    "passwd --token` makes the tokens of the HTTP gateway.\n\n"
     "Exit codes: 0 done, 1 the token could not be printed, 2 the command line or the file is "
     "wrong.";
 
@@ -56,11 +56,11 @@ class TokenSubcommand final : public PlainSubcommand<TokenCommand> {
     app_.add_option("FILE", command_.file, "The tokens file; made if need be")->required();
     app_.add_option("NAME", command_.name, "Who uses the token; the audit lines say it")
         ->required();
-    CLI::Option* role =
-        app_.add_option("--role", command_.role, "What the token allows")
-            ->type_name("viewer|operator|admin|look|steer|all")
-            ->check(CLI::IsMember({"viewer", "operator", "admin", "look", "steer", "all"}))
-            ->capture_default_str();
+    CLI::Option* role = app_.add_option("--role", command_.role, "What the token allows")
+                            ->type_name("viewer|operator|admin|backup|look|steer|all")
+                            ->check(CLI::IsMember(
+                                {"viewer", "operator", "admin", "backup", "look", "steer", "all"}))
+                            ->capture_default_str();
     app_.add_flag("--delete", command_.erase, "Remove the token")->excludes(role);
   }
 };

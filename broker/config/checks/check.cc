@@ -8,6 +8,7 @@
 #include "broker/config/address.h"
 #include "broker/config/checks/check_cluster.h"
 #include "broker/config/checks/check_rates.h"
+#include "broker/config/checks/check_sign_on.h"
 #include "broker/config/checks/check_tenants.h"
 #include "broker/config/listener_kind.h"
 #include "broker/connector/checks.h"
@@ -49,6 +50,7 @@ class ConfigChecker {
   void check() {
     check_access();
     check_authenticators();
+    check_sign_on(config_.access, origins_, problems_);
     for (const Listener& listener : listeners_) {
       if (listener.kind.tls) {
         check_tls(listener);
@@ -86,7 +88,7 @@ class ConfigChecker {
              (tls.identity != CertificateIdentity::kNone || !tls.psk_file.empty());
     });
     if (by_handshake || config_.access.allow_anonymous || !config_.access.password_file.empty() ||
-        !config_.access.first_user.empty() || !config_.access.authenticators.empty()) {
+        !config_.access.first_user.empty() || config_.access.has_authenticators_for_clients()) {
       return;
     }
     if (config_.profile == Profile::kDevelopment) {

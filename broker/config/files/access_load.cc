@@ -86,7 +86,7 @@ access::Anonymous anonymous_of(const AccessConfig& config, bool has_stored_users
     return access::Anonymous::kNobody;
   }
   const bool has_users = has_stored_users || !config.password_file.empty() ||
-                         !config.first_user.empty() || !config.authenticators.empty();
+                         !config.first_user.empty() || config.has_authenticators_for_clients();
   return has_users ? access::Anonymous::kWithoutName : access::Anonymous::kEverybody;
 }
 

@@ -33,7 +33,8 @@ std::vector<std::string> authenticator_warnings(const Config& config) {
       warnings.push_back(
           fmt::format("authenticator {}: {} {}", one.name, risk->option, risk->text));
     }
-    if (!one.roles_claim.empty() && config.access.rules_file.empty()) {
+    if (!one.roles_claim.empty() && config.access.rules_file.empty() &&
+        config.access.serves_clients(one)) {
       warnings.push_back(
           fmt::format("authenticator {}: without access.rules_file, a token without rules may do "
                       "everything, whatever its roles",
@@ -91,7 +92,7 @@ std::vector<std::string> attribute_warnings(const access::Policy& policy,
   std::vector<std::string> warnings;
   for (const auto& named : policy.attributes()) {
     const auto supplies = [&](const login::Definition& one) {
-      return login::may_supply(one, named.first);
+      return config.serves_clients(one) && login::may_supply(one, named.first);
     };
     if (warnings.size() < kRuleWarningsMax &&
         std::ranges::none_of(config.authenticators, supplies)) {

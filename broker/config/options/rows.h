@@ -25,6 +25,8 @@ consteval std::array<Option, Count> all_reloadable(std::array<Option, Count> row
 [[nodiscard]] std::span<const Option> listener_name_rows();
 // Returns the rows of the section `authenticator`.
 [[nodiscard]] std::span<const Option> authenticator_option_rows();
+// Returns the rows of the sections `http.sign_on` and `http.sign_on.roles`.
+[[nodiscard]] std::span<const Option> sign_on_option_rows();
 // Returns the rows of the sections `coap` and `amqp`.
 [[nodiscard]] std::span<const Option> gateway_option_rows();
 // Returns the rows of the section `storage`.

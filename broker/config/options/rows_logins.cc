@@ -1,5 +1,5 @@
-// These rows say who a client is: `[[authenticator]]`, the tenants, and the names by which both
-// refer to listeners.
+// These rows say who a client or a person is: `[[authenticator]]`, the sign-on, the tenants, and
+// the names by which they refer to listeners.
 
 #include <array>
 
@@ -227,6 +227,37 @@ constexpr std::array kAuthenticatorRows = all_reloadable(std::array{
            .field = OPTION_FIELD(config.access.authenticators.at(instance).iterations)},
 });
 
+std::string_view refuse_header_name(std::string_view name) {
+  return outbound::is_valid_name(name) ? ""
+                                       : "must be the name of a header field, with 1 to 48 of the "
+                                         "characters a-z A-Z 0-9 _ -";
+}
+
+constexpr Option sign_on_role(std::string_view name, std::string_view help, OptionField field) {
+  return {
+      .name = name, .type = OptionType::kTexts, .reloadable = true, .help = help, .field = field};
+}
+
+constexpr std::array kSignOnRows = {
+    Option{.name = "http.sign_on.authenticator",
+           .type = OptionType::kText,
+           .help = "The `[[authenticator]]` of the kind `jwt` that verifies the token. It lets no "
+                   "client in. Empty: nobody signs on.",
+           .field = OPTION_FIELD(config.access.sign_on.authenticator)},
+    Option{.name = "http.sign_on.header",
+           .type = OptionType::kText,
+           .reloadable = true,
+           .help = "The header field that has the token, with or without `Bearer`.",
+           .refuse = &refuse_header_name,
+           .field = OPTION_FIELD(config.access.sign_on.header)},
+    sign_on_role("http.sign_on.roles.viewer", "They may read.",
+                 OPTION_FIELD(config.access.sign_on.viewers)),
+    sign_on_role("http.sign_on.roles.operator", "They may also change clients and messages.",
+                 OPTION_FIELD(config.access.sign_on.operators)),
+    sign_on_role("http.sign_on.roles.admin", "They may also change users, rules and the cluster.",
+                 OPTION_FIELD(config.access.sign_on.admins)),
+};
+
 constexpr std::array kTenantRows = all_reloadable(std::array{
     Option{
         .name = "tenants.required",
@@ -335,6 +366,8 @@ constexpr std::array kTenantRows = all_reloadable(std::array{
 std::span<const Option> listener_name_rows() { return kListenerNameRows; }
 
 std::span<const Option> authenticator_option_rows() { return kAuthenticatorRows; }
+
+std::span<const Option> sign_on_option_rows() { return kSignOnRows; }
 
 std::span<const Option> tenant_option_rows() { return kTenantRows; }
 

@@ -82,6 +82,12 @@ constexpr std::array kSections = {
         .size = [](const Config& config) { return config.tls.certificates.size(); }},
     Section{.name = "http",
             .help = "The web page, the administration, health and metrics over HTTP/1.1."},
+    Section{.name = "http.sign_on",
+            .help = "People reach the administration through a proxy that passes a signed token: "
+                    "see `sign-on.md`."},
+    Section{.name = "http.sign_on.roles",
+            .help = "The values of that token's `roles_claim` that give each role. The highest "
+                    "counts, and a person with none is refused."},
     Section{.name = "mqtt", .help = "What clients are offered of the optional parts of MQTT."},
     Section{.name = "delayed", .help = "Messages that are published later: see `docs/delayed.md`."},
     Section{.name = "coap", .help = "What all CoAP listeners share."},
@@ -165,7 +171,7 @@ const std::vector<Option>& all_options() {
          {general_option_rows(), listener_option_rows(), gateway_option_rows(),
           storage_option_rows(), cluster_option_rows(), limit_option_rows(), group_option_rows(),
           rate_option_rows(), connector_option_rows(), listener_name_rows(),
-          authenticator_option_rows(), tenant_option_rows()}) {
+          authenticator_option_rows(), sign_on_option_rows(), tenant_option_rows()}) {
       all.insert(all.end(), rows.begin(), rows.end());
     }
     std::ranges::stable_sort(

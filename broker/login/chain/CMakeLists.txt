@@ -1,6 +1,6 @@
 add_room(chain
-  SOURCES chain.cc kinds.cc queue_desk.cc record.cc
-  HEADERS chain.h kinds.h queue_desk.h record.h
+  SOURCES chain.cc kinds.cc queue_desk.cc record.cc sign_on.cc
+  HEADERS chain.h kinds.h queue_desk.h record.h sign_on.h
   MAY_USE base os access crypto front net reader membership login jwt http_login)
 
 if(GODWIT_POSTGRESQL)

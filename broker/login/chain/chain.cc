@@ -23,12 +23,6 @@ ByteView password_of(const access::Credentials& credentials) {
   return credentials.password ? credentials.password->view() : ByteView();
 }
 
-bool concerns(const login::Definition& definition, const Login& login) {
-  return (definition.kind == login::Kind::kJwt || !login.is_method) &&
-         (definition.listeners.empty() ||
-          std::ranges::count(definition.listeners, login.listener) > 0);
-}
-
 // Some servers take empty credentials for an anonymous login, so no authenticator sees them.
 std::string_view lack_of(const login::Definition& definition, const Login& login) {
   if (password_of(login.credentials).empty()) {
@@ -94,7 +88,7 @@ bool Chain::configure(const Authenticators& authenticators) {
     links.push_back(link_for(authenticator));
   }
   links_.swap(links);
-  is_empty_ = links_.empty();
+  is_empty_ = std::ranges::none_of(links_, std::bind_front(&Chain::serves_clients, this));
   for (const Link& old : links) {
     if (std::ranges::count(links_, old.desk, &Link::desk) == 0) {
       replaced_.emplace_back(old.desk)->stop();
@@ -119,6 +113,12 @@ void Chain::add_metrics(MetricSheet& sheet) const {
   for (const Link& link : links_) {
     link.record->add_metrics(link.desk->waiting(), sheet);
   }
+}
+
+std::shared_ptr<QueueDesk> Chain::desk_of_sign_on() const {
+  const std::lock_guard lock(mutex_);
+  const auto link = std::ranges::find_if_not(links_, std::bind_front(&Chain::serves_clients, this));
+  return link == links_.end() ? nullptr : link->desk;
 }
 
 std::optional<AuthenticationResult> Chain::request(front::Authenticate&& question,
@@ -161,7 +161,17 @@ void Chain::withdraw(front::ConnectionId connection, const net::AuthenticationRe
   needs_.behind.withdraw(connection, later);
 }
 
+bool Chain::concerns(const Link& link, const Login& login) const {
+  const login::Definition& definition = link.definition();
+  return serves_clients(link) && (definition.kind == login::Kind::kJwt || !login.is_method) &&
+         (definition.listeners.empty() ||
+          std::ranges::count(definition.listeners, login.listener) > 0);
+}
+
 void Chain::answered(Login login, login::Answer answer) {
+  if (login.reply == nullptr) {
+    return;
+  }
   net::AuthenticationReply& reply = *login.reply;
   const front::ConnectionId connection = login.connection;
   std::unique_lock lock(mutex_);
@@ -186,7 +196,7 @@ Chain::Verdict Chain::begin(Login login) {
 Chain::Verdict Chain::advance(Login login) {
   while (login.position < links_.size()) {
     Link& link = links_[login.position];
-    if (!concerns(link.definition(), login)) {
+    if (!concerns(link, login)) {
       ++login.position;
     } else if (const std::string_view lack = lack_of(link.definition(), login); !lack.empty()) {
       pass(*link.record, link.definition().name, lack, login);
@@ -219,8 +229,8 @@ Chain::Verdict Chain::take(Login login, login::Answer answer) {
   }
   for (std::size_t later = login.position + 1; answer.has_other_audience && later < links_.size();
        ++later) {
-    if (const login::Definition& its = links_[later].definition();
-        its.issuer == link.definition().issuer && concerns(its, login)) {
+    if (const Link& other = links_[later];
+        other.definition().issuer == link.definition().issuer && concerns(other, login)) {
       pass(*link.record, link.definition().name, answer.cause, login);
       login.position = later;
       return advance(std::move(login));

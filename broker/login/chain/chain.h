@@ -32,7 +32,8 @@ class Chain final : public net::AuthenticationService {
     std::function<bool(membership::Feature)> has_feature;
     std::function<void()> keys_changed;
     std::vector<std::string> listener_names;
-    std::string directory;  // It is empty on a node without a disk.
+    std::string directory;     // It is empty on a node without a disk.
+    std::string sign_on = {};  // The authenticator of this name runs, but is asked for no client.
   };
   explicit Chain(Needs needs);
   ~Chain() override;
@@ -43,6 +44,8 @@ class Chain final : public net::AuthenticationService {
   // Joins all threads. The logins that are under way get no answer.
   void stop();
   void add_metrics(MetricSheet& sheet) const;
+  // Returns null before `configure` and after `stop`. The caller keeps it only for a moment.
+  [[nodiscard]] std::shared_ptr<QueueDesk> desk_of_sign_on() const;
 
   [[nodiscard]] std::optional<access::AuthenticationResult> request(
       front::Authenticate&& question, net::AuthenticationReply& later) override;
@@ -61,6 +64,10 @@ class Chain final : public net::AuthenticationService {
   };
   using Verdict = std::optional<access::AuthenticationResult>;  // It is empty while a login waits.
 
+  [[nodiscard]] bool serves_clients(const Link& link) const {
+    return link.definition().name != needs_.sign_on;
+  }
+  [[nodiscard]] bool concerns(const Link& link, const Login& login) const;
   void answered(Login login, login::Answer answer);
   [[nodiscard]] access::Digest256 cache_key(const Login& login) const;
 

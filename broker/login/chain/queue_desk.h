@@ -23,7 +23,7 @@ namespace godwit::chain {
 struct Login {
   access::Credentials credentials;
   front::ConnectionId connection;
-  net::AuthenticationReply* reply = nullptr;
+  net::AuthenticationReply* reply = nullptr;  // Null: nobody waits for the answer.
   std::string_view listener = {};
   bool is_method = false;        // The password came as the data of the Authentication Method JWT.
   std::uint64_t generation = 0;  // The position is valid in this version of the chain.

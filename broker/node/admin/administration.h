@@ -6,6 +6,7 @@
 
 #include "broker/admin/api/api.h"
 #include "broker/config/config.h"
+#include "broker/login/chain/sign_on.h"
 #include "broker/net/server/http_server.h"
 #include "broker/node/admin/node_host.h"
 #include "broker/node/shards/backup/backup_exchange.h"
@@ -14,7 +15,11 @@ namespace godwit::node {
 
 class Administration {
  public:
-  Administration(const NodeHost::Needs& needs, const access::Sha256& sha256, MetricSheet& metrics);
+  // A proxy adds a token of up to 16 KiB to a request, and passes its own cookies on.
+  static constexpr std::size_t kSignOnHeadBytesMax = std::size_t{48} << 10U;
+
+  Administration(const NodeHost::Needs& needs, const access::Sha256& sha256,
+                 const chain::Chain& chain, MetricSheet& metrics);
   ~Administration() { stop(); }
   Administration(const Administration&) = delete;
   Administration& operator=(const Administration&) = delete;
@@ -25,15 +30,15 @@ class Administration {
   void stop();
 
   // The service thread calls these, and `look` once a second.
-  void set_tokens(admin::Tokens tokens, const config::Config& config) {
-    api_.set_tokens(std::move(tokens), config.profile == config::Profile::kDevelopment &&
-                                           config.http.tokens_file.empty());
-  }
+  void set_callers(admin::Tokens tokens, const config::Config& config);
   void look() { agent_.look(); }
   [[nodiscard]] admin::Api& api() { return api_; }
 
  private:
+  [[nodiscard]] admin::Outcome<admin::Person> verify(std::string_view token);
+
   NodePeers* const peers_;  // It is null on a node that is alone.
+  chain::SignOn sign_on_;
   NodeHost host_;
   admin::Agent agent_{host_};
   admin::Api api_;

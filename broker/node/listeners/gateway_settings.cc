@@ -37,7 +37,7 @@ gateway::GatewaySettings gateway_settings(const config::Config& config) {
   gateway::GatewaySettings settings;
   settings.makers[gateway::GatewayId::kHttp] = door::door_with(
       {door_origins(config.listeners), config.profile == config::Profile::kDevelopment,
-       !config.access.authenticators.empty()});
+       config.access.has_authenticators_for_clients()});
   if (!config.listeners.coap.empty() || !config.listeners.coaps.empty()) {
     settings.makers[gateway::GatewayId::kCoap] = coap::server_with(coap_settings(config));
   }

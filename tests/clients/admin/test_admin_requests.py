@@ -97,6 +97,18 @@ class Tokens(AdminOfOne):
         self.assertEqual(self.admin.column("name", "/alarms"), ["reload_failed"])
         self.assertEqual(self.ctl("config", "reload").returncode, 1)
 
+    def test_a_token_for_backups_makes_one_and_can_do_nothing_else(self):
+        token = run("token", str(self.broker.folder / "tokens"), "nightly", "--role", "backup").stdout.strip()
+        self.admin.call("POST", "/config/reload")
+        headers = {"Authorization": f"Bearer {token}"}
+        allowed = {route for route in self.admin.routes()
+                   if self.admin.raw(route[0], re.sub(r"\{\w+\}", "x", route[1]) + "?unknown=1", headers=headers)[0] != 403}
+        self.assertEqual(allowed, {("POST", "/backups"), ("POST", "/backups/{id}/next"), ("DELETE", "/backups/{id}")})
+        done = run("backup", str(self.broker.folder / "backup"), "--http", f"127.0.0.1:{self.broker.http_port}",
+                   "--token-file", self.broker.write("nightly", token))
+        self.assertEqual(done.returncode, 0, done)
+        self.assertEqual(self.broker.wait_for_event("admin_act", act="POST backups")["who"], "nightly")
+
     def test_roles_and_components_have_their_usual_names_too(self):
         file = self.broker.folder / "tokens"
         tokens = [run("token", str(file), role, "--role", role).stdout.strip() for role in ("viewer", "operator", "admin")]

@@ -1,12 +1,14 @@
 """`godwit ctl` and `godwit bench` as scripts and people use them."""
 
+import collections
 import json
+import re
 import signal
 import subprocess
 import unittest
 
 from kit.administration import AdminOfOne
-from kit.broker import DEADLINE_SECONDS, environment, program, run
+from kit.broker import DEADLINE_SECONDS, TOP, environment, program, run
 
 
 class Ctl(AdminOfOne):
@@ -26,9 +28,39 @@ class Ctl(AdminOfOne):
                             (("nodes", "--directory", str(self.broker.folder)), 1),
                             (("nodes", "--http", f"127.0.0.1:{self.broker.port}"), 1),
                             (("cluster", "status", *self.remote("look")[:2]), 0),
-                            (("cluster", "rebalance", *self.remote("all")), 1), (("clients",), 2)):
+                            (("cluster", "rebalance", *self.remote("all")), 1), (("log",), 2)):
             done = run("ctl", *words)
             self.assertEqual((done.returncode, bool(done.stderr)), (code, code != 0), done)
+
+    def test_a_noun_without_a_verb_gives_its_list(self):
+        self.absent(self.broker, "meter", "readings")
+        self.admin.publish("readings")
+        self.assertIn("meter", self.ctl("queues").stdout)
+        lists = [one["x-command"].split()[2] for methods in self.admin.document["paths"].values() for one in methods.values()
+                 if one.get("x-command", "").endswith(" list")]
+        self.assertGreater(len(lists), 10)
+        for noun in set(lists) - {"dead"}:  # That list needs an argument.
+            self.assertEqual(self.ctl(noun, "--json").returncode, 0, noun)
+        self.assertIn("clear", run("ctl", "queues", "--help").stdout)
+
+    def test_all_commands_that_ask_a_node_find_it_by_the_same_flags(self):
+        listed = (TOP / "tests/data/interface/commands.txt").read_text().splitlines()
+        flags = collections.defaultdict(set)
+        for line in listed:
+            if found := re.match(r"(.*?) (--(?:config|directory|http|ca-file|token-file) .*)", line):
+                flags[found[1]].add(found[2].replace("=localhost:9883", "").replace(" --stopped", ""))
+        asking = {command: its for command, its in flags.items() if any(one.startswith("--http ") for one in its)}
+        self.assertGreater(len(asking), 60)
+        self.assertEqual([command for command, its in asking.items() if its != asking["godwit ctl nodes"]], [])
+
+        config = self.broker.write("other.toml", '[storage]\ndirectory = "data"\n[access]\nallow_anonymous = true\n')
+        for where in (("--directory", str(self.broker.folder / "data")), ("--config", config), self.remote("all")):
+            for words in (("cluster", "status", "--check"), ("ctl", "cluster", "status"), ("ctl", "nodes"),
+                          ("cluster", "raise-level"), ("backup", str(self.broker.folder / "backup"))):
+                done = run(*words, *where)
+                self.assertEqual(done.returncode, 0, done)
+        absent = run("cluster", "status", "--directory", str(self.broker.folder))
+        self.assertEqual((absent.returncode, "--directory names" in absent.stderr), (1, True), absent)
 
     def test_a_list_is_cut_unless_all_is_asked_for(self):
         publisher = self.connected(self.broker, "")

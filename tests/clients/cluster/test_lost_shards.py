@@ -7,6 +7,7 @@ import unittest
 
 from kit import mqtt_packets as mqtt
 from kit.administration import HOSTILE, Admin, AdminOfCluster
+from kit.broker import run
 from kit.members import KEPT, status_of, steer, with_settings
 from kit.outage import Outage
 from kit.small_disk import WANTS_HALF, SmallDisk
@@ -89,7 +90,7 @@ class LostShards(OutageTest):
         self.assertIn(f"Lost shards: {self.shards[0]}", public)
         self.assertNotIn("status/#", public + json.dumps(self.here.view()))
         for node in self.outage.survivors:
-            blocking = json.loads(status_of(node, "--json", "--directory", str(node.folder)).stdout)["blocking"]
+            blocking = json.loads(run("cluster", "status", "--json", "--directory", str(node.folder)).stdout)["blocking"]
             self.assertEqual([one["filter"] for one in blocking["filters"][:2]], [ODD_FILTER, "status/#"])
             self.assertEqual(blocking["subscriptions"], len(self.outage.lost) + 1)
         token = self.new_folder() / "token"

@@ -445,7 +445,8 @@ std::vector<Route> long_work_routes() {
        .role = Role::kAll,
        .summary = "Begin a backup, which any node continues",
        .handler = &kHandler<begin_backup>,
-       .needs_storage = true},
+       .needs_storage = true,
+       .serves_backups = true},
       {.method = "POST",
        .path = "backups/{id}/next",
        .role = Role::kAll,
@@ -458,14 +459,16 @@ std::vector<Route> long_work_routes() {
              .max = kOffsetMax}},
        .handler = &kHandler<continue_backup>,
        .is_audited = false,
-       .is_continued = true},
+       .is_continued = true,
+       .serves_backups = true},
       {.method = "DELETE",
        .path = "backups/{id}",
        .role = Role::kAll,
        .summary = "Give up a backup",
        .parameters = {kId},
        .handler = &kHandler<cancel_backup>,
-       .is_continued = true},
+       .is_continued = true,
+       .serves_backups = true},
   };
 }
 

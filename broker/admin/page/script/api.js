@@ -29,6 +29,7 @@ class Problem extends Error {
   constructor(detail, status = 0) {
     super(detail);
     this.status = status;
+    this.is_of_sign_on = false; // The proxy or the node has refused the person's sign-on.
   }
 }
 
@@ -62,6 +63,7 @@ async function api(method, path, values, is_change = method !== 'GET') {
     },
     body: has_body ? JSON.stringify(values ?? {}) : null,
     cache: 'no-store',
+    redirect: 'manual', // Only a proxy redirects, to a login that this page cannot follow.
     keepalive: method === 'DELETE', // A tab that closes still ends its watch.
     // @ts-ignore: TypeScript 4.8 does not know this function.
     signal: AbortSignal.timeout(kRequestTimeoutMs),
@@ -70,9 +72,20 @@ async function api(method, path, values, is_change = method !== 'GET') {
   });
   const answer = await response.json().catch(() => null);
   if (response.ok && answer) return answer;
-  const detail = answer?.detail ?? `The answer cannot be read (HTTP ${response.status}).${doubt}`;
-  if (response.status === 401 && account.me) sign_out(detail);
-  throw new Problem(detail, response.status);
+  const problem = problem_of(response, answer?.detail, doubt);
+  if (problem.status === 401 && account.me) sign_out(problem);
+  throw problem;
+}
+
+/** @type {(response: Response, detail: string | undefined, doubt: string) => Problem} */
+function problem_of({type, status, headers}, detail, doubt) {
+  if (type === 'opaqueredirect' || (status === 401 && !detail)) {
+    return Object.assign(new Problem('The proxy asks you to sign on again.', 401),
+      {is_of_sign_on: true});
+  }
+  return Object.assign(
+    new Problem(detail ?? `The answer cannot be read (HTTP ${status}).${doubt}`, status),
+    {is_of_sign_on: headers.get('WWW-Authenticate')?.includes('invalid_token') ?? false});
 }
 
 /**

@@ -70,7 +70,7 @@ const may = (role) => kRoles.indexOf(account.me?.role ?? 'look') >= kRoles.index
  * @type {(act: string, role?: Api.Role) => Child}
  */
 const role_note = (act, role = 'steer') => account.me && !may(role) &&
-  note(`Your token has the role ${kRoleNames[account.me.role]}. `,
+  note(`Your ${account.token ? 'token' : 'sign-on'} has the role ${kRoleNames[account.me.role]}. `,
     `To ${act}, it needs the role ${kRoleNames[role]}.`);
 
 /**

@@ -103,7 +103,7 @@ async function sign_in(token) {
   show_view();
 }
 
-/** @param {string} [reason] */
+/** @param {Problem} [reason] */
 function sign_out(reason) {
   leave();
   account.me = null;
@@ -129,5 +129,5 @@ draw_account();
 // Asks whether the stored token is good, or none is needed. Either answer ends the poll.
 poll(visit.signal, 0, () => sign_in(account.token).catch((error) => {
   if (!has_status(error, 401) && !has_status(error, 403)) throw error;
-  sign_out(account.token || error.status === 403 ? error.message : undefined);
+  sign_out(account.token || error.status === 403 || error.is_of_sign_on ? error : undefined);
 }));

@@ -1,5 +1,5 @@
-// Judges whether the promise holds: what was acknowledged is on disk on a majority and will be
-// delivered, and what cannot be made safe is not acknowledged.
+// Judges whether the promise holds: what was acknowledged is on disk on a majority for every
+// persistent session, and will be delivered; what cannot be made safe is not acknowledged.
 
 // A member in one of these states may still store what a leader sends.
 const kStoringStates = ['up', 'leaving', 'unreachable', 'being removed'];
@@ -44,8 +44,8 @@ function verdict_of_cluster({shards, members, unread, spread}) {
     };
   }
   const reserve = spread?.failures_tolerated ?? Math.min(...reserves);
-  const holds = 'What was acknowledged is on disk on a majority, and will be delivered. Every ' +
-    'shard has a leader and a majority of its voters.';
+  const holds = 'What was acknowledged is on disk on a majority for every persistent session, ' +
+    'and will be delivered. Every shard has a leader and a majority of its voters.';
   if (reserve > 0) {
     return {tone: 'good', title: `The promise holds, and ${counted(reserve, 'node')} may fail`,
       text: holds};
@@ -62,8 +62,9 @@ function verdict_of_one(survey) {
   return {
     tone: 'good',
     title: 'The promise holds, on one disk',
-    text: 'What was acknowledged is on the disk of this node, and will be delivered, also after ' +
-      'a crash. The node runs alone: nobody is served while it is down, and there is no copy.',
+    text: 'What was acknowledged is on the disk of this node for every persistent session, and ' +
+      'will be delivered, also after a crash. Nothing is stored for a clean session. The node ' +
+      'runs alone: nobody is served while it is down, and there is no copy.',
   };
 }
 

@@ -91,6 +91,10 @@ class JwtAuthenticator final : public login::Authenticator {
     }
   }
 
+  [[nodiscard]] KeySet keys(std::string_view kept) const {
+    return source_.provider ? kept_keys(definition(), kept) : source_.keys;
+  }
+
  private:
   KeySource source_;
 };
@@ -139,6 +143,10 @@ Result<std::shared_ptr<const login::Authenticator>> load(const login::Definition
     return fail(source.error());
   }
   return std::make_shared<const JwtAuthenticator>(definition, credentials, std::move(*source));
+}
+
+KeySet keys_of(const login::Authenticator& authenticator, std::string_view kept) {
+  return dynamic_cast<const JwtAuthenticator&>(authenticator).keys(kept);
 }
 
 }  // namespace godwit::jwt

@@ -23,16 +23,19 @@ std::string kept_heading(const login::Definition& definition) { return definitio
 
 }  // namespace
 
+KeySet kept_keys(const login::Definition& definition, std::string_view kept) {
+  const std::string heading = kept_heading(definition);
+  return kept.starts_with(heading) ? read_jwks(kept.substr(heading.size())).value_or(KeySet())
+                                   : KeySet();
+}
+
 Verifier::Verifier(const login::Definition& definition, KeySet keys, login::Desk& desk)
     : definition_(definition), desk_(desk), set_(std::move(keys)), may_ask_at_(desk.now()) {
   if (definition.jwks_url.empty()) {
     return;
   }
   refresh_at_ = desk.now();
-  const std::string heading = kept_heading(definition);
-  if (const std::string kept = desk.kept(); kept.starts_with(heading)) {
-    set_ = read_jwks(std::string_view(kept).substr(heading.size())).value_or(KeySet());
-  }
+  set_ = kept_keys(definition, desk.kept());
 }
 
 bool Verifier::step() {

@@ -25,6 +25,9 @@ inline constexpr Duration kFetchPause = std::chrono::seconds(10);
 inline constexpr std::size_t kHeldLoginsMax = 16'384;
 inline constexpr std::size_t kHeldBytesMax = 16'777'216;
 
+// Returns the keys in a text that a desk has kept, if they have come from the `jwks_url`.
+[[nodiscard]] KeySet kept_keys(const login::Definition& definition, std::string_view kept);
+
 class Verifier {
  public:
   // With a `jwks_url`, the verifier starts with the keys that the desk has kept for that URL.
