@@ -13,7 +13,7 @@ GODWIT_FIELDS(MemberFacts, node, address, id, disk, state, reaches, clients, sha
               moves_clients, replicas, replicas_held, replicas_to_move, shards);
 GODWIT_FIELDS(ClusterFacts, nodes, version, level, rebalancing, waits_for, outage, available_level,
               next_level, role, edge_nodes, copies, is_spread, failures_tolerated,
-              replicas_to_move);
+              replicas_to_move, founded_at);
 GODWIT_FIELDS(CopiesSet, copies, changed, replicas_to_move, message);
 GODWIT_FIELDS(LevelRaised, level, raised, message);
 

@@ -33,10 +33,12 @@ bool Tokens::is_name(std::string_view name) {
              std::string::npos;
 }
 
-Result<Tokens, std::vector<Error>> Tokens::parse(std::string_view text,
-                                                 std::string_view file_name) {
-  Tokens tokens;
+std::vector<Error> Tokens::add(std::string_view text, std::string_view file_name,
+                               std::optional<Role> only) {
   std::set<std::string_view> names;
+  for (const auto& [hash, who] : by_hash_) {
+    names.insert(who.name);
+  }
   std::vector<Error> errors;
   access::Lines lines(text);
   for (std::string_view line; lines.next(line);) {
@@ -53,8 +55,10 @@ Result<Tokens, std::vector<Error>> Tokens::parse(std::string_view text,
       fault = "this is no line of `godwit token`, which writes NAME:ROLE:HASH";
     } else if (!role) {
       fault = "the role must be look, steer or all, or viewer, operator, admin or backup";
+    } else if (role != only.value_or(*role)) {
+      fault = "this file takes only the role backup";
     } else if (!names.insert(name).second ||
-               !tokens.by_hash_.emplace(hash, Operator{std::string(name), *role}).second) {
+               !by_hash_.emplace(hash, Operator{std::string(name), *role}).second) {
       fault = "an earlier line has the same name or the same token";
     }
     if (fault != nullptr) {
@@ -62,10 +66,7 @@ Result<Tokens, std::vector<Error>> Tokens::parse(std::string_view text,
           access::error_at(file_name, lines.number(), access::with_odd_character(fault, line)));
     }
   }
-  if (!errors.empty()) {
-    return fail(std::move(errors));
-  }
-  return tokens;
+  return errors;
 }
 
 std::string Tokens::line_of(const Operator& who, const access::Digest256& hash) {
@@ -86,6 +87,11 @@ std::string Tokens::without(std::string_view text, std::string_view name) {
 const Operator* Tokens::find(const access::Digest256& hash) const {
   const auto found = by_hash_.find(to_hex(hash));
   return found == by_hash_.end() ? nullptr : &found->second;
+}
+
+std::size_t Tokens::count(Role role) const {
+  return static_cast<std::size_t>(
+      std::ranges::count(by_hash_, role, [](const auto& one) { return one.second.role; }));
 }
 
 std::vector<std::string> Tokens::revoked_by(const Tokens& next) const {

@@ -42,9 +42,10 @@ struct Operator {
 
 class Tokens {
  public:
-  // Reports all errors at once, each with file and line.
-  [[nodiscard]] static Result<Tokens, std::vector<Error>> parse(std::string_view text,
-                                                                std::string_view file_name);
+  // Adds the lines of a file, and returns all its errors, each with file and line. With `only`,
+  // another role is an error.
+  [[nodiscard]] std::vector<Error> add(std::string_view text, std::string_view file_name,
+                                       std::optional<Role> only = {});
   // A name has 1 to 64 letters, digits and the characters "._@-".
   [[nodiscard]] static bool is_name(std::string_view name);
   // Returns the line for a token, with its line end.
@@ -55,6 +56,7 @@ class Tokens {
   // Returns null for an unknown token. The time of the search tells only about the hash.
   [[nodiscard]] const Operator* find(const access::Digest256& hash) const;
   [[nodiscard]] bool empty() const { return by_hash_.empty(); }
+  [[nodiscard]] std::size_t count(Role role) const;
   // Returns the sorted names of the tokens that `next` lacks, or gives a lesser role.
   [[nodiscard]] std::vector<std::string> revoked_by(const Tokens& next) const;
 

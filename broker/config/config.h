@@ -130,6 +130,7 @@ struct HttpConfig {
   TlsCertificateConfig certificate;     // Without its files, there is no TLS.
   std::uint32_t connections_max = 100;
   std::string tokens_file;  // Empty: only the socket in the directory serves the administration.
+  std::string backup_tokens_file = {};
 };
 
 struct TracingConfig {

@@ -130,7 +130,7 @@ Result<LoadedConfig, Problems> load_config_with_origins(const ConfigSources& sou
   fit_to_cgroup(config, loaded.origins);
   make_room_for_largest_packet(config, loaded.origins);
   choose_threads(config, loaded.origins);
-  if (problems.empty()) {
+  if (problems.empty() && sources.checks_combinations) {
     check_combinations(config, loaded.origins, problems);
   }
   if (!problems.empty()) {

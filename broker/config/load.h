@@ -23,6 +23,7 @@ struct ConfigSources {
   Environment environment = {};
   os::CgroupLimits cgroup = {};
   std::uint32_t processors = 0;  // See Config.
+  bool checks_combinations = true;  // Without that, no node may run with the result.
 };
 
 struct LoadedConfig {

@@ -21,7 +21,7 @@ LISTENER = SERVER | {"client_ca_file": CA["ca_file"], "crl_file": ("crl", forms.
 # A section and a kind have options, and an option has a content and its verdicts.
 COLUMNS = {
     ("access", ""): {"password_file": ("passwords", forms.PASSWORDS), "rules_file": ("rules", forms.LIST)},
-    ("http", ""): SERVER | {"tokens_file": ("tokens", forms.LIST)},
+    ("http", ""): SERVER | {"tokens_file": ("tokens", forms.LIST), "backup_tokens_file": ("backup-tokens", forms.LIST)},
     ("cluster", ""): CA | SERVER,
     ("tracing", ""): CA,
     ("tls.certificate", ""): SERVER,

@@ -34,11 +34,12 @@ class Samples:
         self.signer = Signer()
         self.tokens = [run("token", str(folder / "tokens"), user, "--role", "all").stdout.strip() for user in USERS]
         for user in USERS:
+            run("token", str(folder / "backup-tokens"), user, "--role", "backup").check_returncode()
             run("passwd", str(folder / "passwords"), user, "--stdin", input_text=SECRET).check_returncode()
         self.good = {
             "ca": authority.certificate, "certificate": own.certificate, "key": own.key, "crl": authority.revocation_list(),
             "public-key": str(self.signer.write_pem(folder / "public")), "secret": save(folder / "secret", SECRET + "\n"),
-            "passwords": str(folder / "passwords"), "tokens": str(folder / "tokens"),
+            "passwords": str(folder / "passwords"), "tokens": str(folder / "tokens"), "backup-tokens": str(folder / "backup-tokens"),
             "headers": save(folder / "headers", f"X-Fleet-Secret-Of-This-Site: {SECRET}\n"),
             "token": save(folder / "token", self.tokens[0] + "\n"),
             "rules": save(folder / "rules", "deny everyone publish locked\nallow everyone any +\n"),

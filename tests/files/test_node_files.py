@@ -62,7 +62,9 @@ class NodeFiles(TableTest):
                         self.assertEqual(client.connect(user_name=user, password=user and SECRET.encode()).reason, 0)
                         if cell.option == "rules_file":
                             self.assertEqual([client.publish(to, qos=1) == NOT_AUTHORIZED for to in ("locked", "open")], [True, False])
-            if cell.section == "http":
+            if cell.option == "backup_tokens_file":
+                self.assertEqual(node.metric("godwit_backup_tokens"), len(USERS))
+            elif cell.section == "http":
                 path = "api/v1/listeners" if cell.option == "tokens_file" else "version"
                 for token in samples().tokens:
                     request = urllib.request.Request(f"https://127.0.0.1:{node.http_port}/{path}", None, {"Authorization": f"Bearer {token}"})

@@ -38,10 +38,10 @@ std::optional<std::string> find_fault(const PasswordLine& line) {
   const std::string subject = "the password hash of \"" + std::string(line.name) + "\" is ";
   if (MosquittoHash::is_form(line.hash)) {
     return subject + "not a whole $6$ or $7$ hash of mosquitto_passwd with at most " +
-           std::to_string(kMosquittoIterationsMax) + " iterations; set it with godwit passwd";
+           std::to_string(kMosquittoIterationsMax) + " iterations; set it with godwit passwd FILE USER";
   }
   if (const auto demands = demands_of_imported_form(line.hash)) {
-    return subject + "not " + *demands + "; set it with godwit passwd";
+    return subject + "not " + *demands + "; set it with godwit passwd FILE USER";
   }
   const bool may_be_plain = line.hash.find('$') == std::string_view::npos;
   return subject +
@@ -49,7 +49,7 @@ std::optional<std::string> find_fault(const PasswordLine& line) {
          "SCRAM-SHA-256$iterations:salt$key:key nor one of Mosquitto, bcrypt, $sha256$ or "
          "$pbkdf2-…$" +
          (may_be_plain ? " (a password in plain text cannot stand here)" : "") +
-         "; remove the line and set it with godwit passwd";
+         "; remove the line and set it with godwit passwd FILE USER";
 }
 
 // Returns a warning if the name may be a mistake.

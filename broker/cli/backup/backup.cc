@@ -165,9 +165,9 @@ int run_command(const BackupCommand& command) {
     fmt::print(stderr, "This makes a backup named \"verify\". To check one, add its name.\n");
   }
   Result<config::Config, Problems> config =
-      command.directory.empty() && command.remote.address.empty()
-          ? config::load_config(command.sources)
-          : config::Config();
+      !command.directory.empty() || !command.remote.address.empty() ? config::Config()
+      : command.is_stopped ? config::load_config(command.sources)
+                           : local_config(command.sources);
   if (!config) {
     return config::report(config.error());
   }

@@ -74,7 +74,7 @@ class Recovery {
     tell_of_shards(shards);
     if (!elsewhere.empty()) {
       say_(
-          fmt::format("Only other nodes have {}. `godwit backup --stopped` needs their "
+          fmt::format("Only other nodes have {}. `godwit backup FILE --stopped` needs their "
                       "directories too, each after --with.",
                       shard_server::list_of_shards(elsewhere)));
     }

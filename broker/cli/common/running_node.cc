@@ -62,9 +62,26 @@ Result<net::HttpEndpoint> endpoint_of(const RemoteNode& remote) {
                            remote.ca_file};
 }
 
+Result<config::Config, Problems> local_config(const config::ConfigSources& sources) {
+  auto checked = config::load_config(sources);
+  if (checked) {
+    return checked;
+  }
+  config::ConfigSources lenient = sources;
+  lenient.checks_combinations = false;
+  for (const auto& profile : {sources.profile, std::optional<std::string>("development")}) {
+    lenient.profile = profile;
+    if (auto found = config::load_config(lenient);
+        found && os::file_exists(node::control_socket_in(found->storage.directory))) {
+      return found;
+    }
+  }
+  return checked;
+}
+
 Result<net::HttpEndpoint, Problems> socket_of(const config::ConfigSources& sources,
                                               const std::string& directory) {
-  auto config = directory.empty() ? config::load_config(sources) : config::Config();
+  auto config = directory.empty() ? local_config(sources) : config::Config();
   if (!config) {
     return fail(std::move(config.error()));
   }
@@ -120,7 +137,7 @@ Result<std::string, ApiFailure> RunningNode::fetch(http::Request request) const 
                                response->status)});
   }
   const bool lacks_token = response->status == 401 && token_.empty();
-  return fail(ApiFailure{lacks_token ? "--http needs --token-file. `godwit token` makes a token."
+  return fail(ApiFailure{lacks_token ? "--http needs --token-file. `godwit token FILE NAME` makes a token."
                                      : printable(problem->at("detail").get<std::string>()),
                          response->status});
 }

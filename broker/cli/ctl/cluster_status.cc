@@ -104,7 +104,7 @@ std::string advice_in(const admin::ClusterFacts& page) {
     if (node.state == "down") {
       lines += visible(node.address) +
                (page.is_spread && node.replicas_held == 0
-                    ? " is down, and has no shards. Start it, or use `godwit cluster remove`.\n"
+                    ? " is down, and has no shards. Start it, or use `godwit cluster remove NODE`.\n"
                     : " is down. Start it; if its disk is lost, with an empty directory.\n");
     }
   }

@@ -33,7 +33,7 @@ access::PasswordFile import_passwords(const std::vector<ImportLine>& lines, Impo
     } else {
       leave_out(fmt::format(
           "the user `{}` has no valid hash, as when the password is plain text; set it with "
-          "`godwit passwd`",
+          "`godwit passwd FILE USER`",
           name));
     }
   }

@@ -33,7 +33,7 @@ class Passwd final : public PlainSubcommand<PasswdCommand> {
                   "Read the password as one line from standard input, without asking");
     app_.add_flag("--token", command_.token,
                   "Set a random password, and print it as a token for the HTTP gateway. `godwit "
-                  "token` makes those of the administration")
+                  "token FILE NAME` makes those of the administration")
         ->excludes("--stdin", "--delete");
   }
 };
@@ -43,7 +43,7 @@ constexpr const char* kTokenFooter =
     "ends. Name the file in http.tokens_file of every node, and reload them. The role viewer (or "
     "look) may read, operator (steer) may also change clients and messages, and admin (all) may "
     "also change users, rules and the cluster. The role backup may only make backups. `godwit "
-    "passwd --token` makes the tokens of the HTTP gateway.\n\n"
+    "passwd FILE USER --token` makes the tokens of the HTTP gateway.\n\n"
     "Exit codes: 0 done, 1 the token could not be printed, 2 the command line or the file is "
     "wrong.";
 

@@ -24,8 +24,8 @@ int run_command(const TokenCommand& command) {
   if (!before) {
     return config::report({before.error()});
   }
-  if (const auto parsed = admin::Tokens::parse(*before, command.file); !parsed) {
-    return config::report(parsed.error());
+  if (const auto errors = admin::Tokens().add(*before, command.file); !errors.empty()) {
+    return config::report(errors);
   }
   std::string text = admin::Tokens::without(*before, command.name);
   if (command.erase && text.size() >= before->size()) {

@@ -105,12 +105,19 @@ std::shared_ptr<const access::Authenticators> with_stored_users(
   return add_methods(std::move(passwords), std::move(of_file), ports);
 }
 
-Result<admin::Tokens, Problems> load_tokens(const std::string& file) {
-  const auto text = file.empty() ? std::string() : os::read_text_file(file, kTokensFileBytesMax);
-  if (!text) {
-    return fail(Problems{text.error()});
+Result<admin::Tokens, Problems> load_tokens(const HttpConfig& config) {
+  admin::Tokens tokens;
+  Problems problems;
+  for (const auto& [file, only] : {std::pair(config.tokens_file, std::optional<admin::Role>()),
+                                   {config.backup_tokens_file, admin::Role::kBackup}}) {
+    const auto text = file.empty() ? std::string() : os::read_text_file(file, kTokensFileBytesMax);
+    std::ranges::move(text ? tokens.add(*text, file, only) : Problems{text.error()},
+                      std::back_inserter(problems));
   }
-  return admin::Tokens::parse(*text, file);
+  if (!problems.empty()) {
+    return fail(std::move(problems));
+  }
+  return tokens;
 }
 
 Result<Access, Problems> load_access(const AccessConfig& config) {

@@ -30,8 +30,8 @@ struct Access {
 [[nodiscard]] Result<Access, Problems> load_access(const AccessConfig& config);
 
 inline constexpr std::size_t kTokensFileBytesMax = std::size_t{1} << 20U;
-// Returns no tokens for an empty path.
-[[nodiscard]] Result<admin::Tokens, Problems> load_tokens(const std::string& file);
+// Returns the tokens of both files. An empty path has none.
+[[nodiscard]] Result<admin::Tokens, Problems> load_tokens(const HttpConfig& config);
 
 // Authentication needs these services. They outlive the authenticators that use them.
 struct AuthenticatorPorts {

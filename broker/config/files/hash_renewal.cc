@@ -23,7 +23,7 @@ Result<bool> write_new_hashes(const std::string& file, const access::NewHashes& 
   }
   const std::string renewed = access::with_new_hashes(*text, hashes);
   if (renewed == access::with_new_hashes(*text, {})) {
-    return false;  // Another node or `godwit passwd` has replaced the hashes already.
+    return false;  // Another node or `godwit passwd FILE USER` has replaced the hashes already.
   }
   auto written = os::replace_file(file, renewed, {.keep_mode = true, .only_if_it_holds = *bytes});
   if (!written) {

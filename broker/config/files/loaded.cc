@@ -23,7 +23,7 @@ Result<LoadedFiles, Problems> load_files(const Config& config,
                                          const net::TlsTicketKey& ticket_key) {
   auto access = load_access(config.access);
   auto certificates = load_certificates(config, ticket_key);
-  auto tokens = load_tokens(config.http.tokens_file);
+  auto tokens = load_tokens(config.http);
   auto tracing_ca = load_tracing_ca(config.tracing.ca_file);
   auto authenticators = chain::load(config.access.authenticators);
   Problems problems;

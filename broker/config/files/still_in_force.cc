@@ -24,8 +24,8 @@ std::string phrase_about(std::string_view what, std::span<const std::string> nam
                      more > 0 ? fmt::format(" and {} more", more) : "");
 }
 
-std::string tokens_in_force(const admin::Tokens& running, const std::string& file) {
-  const auto next = load_tokens(file);
+std::string tokens_in_force(const admin::Tokens& running, const HttpConfig& config) {
+  const auto next = load_tokens(config);
   return next ? phrase_about("the removed, replaced or demoted tokens", running.revoked_by(*next))
               : phrase_about("all earlier tokens", running.revoked_by({}));
 }
@@ -89,7 +89,7 @@ std::string options_in_force(const Config& running, const Config& wanted) {
 std::vector<std::string> still_in_force(const InForce& running, const Config* wanted) {
   const Config& next = wanted != nullptr ? *wanted : running.config;
   std::vector<std::string> phrases{
-      tokens_in_force(running.tokens, next.http.tokens_file),
+      tokens_in_force(running.tokens, next.http),
       logins_in_force(running.users, next.access),
       rules_in_force(running.rules, next.access.rules_file),
       running.config.access.authenticators.empty() ? "" : "the earlier keys of the authenticators",

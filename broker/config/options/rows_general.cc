@@ -163,6 +163,14 @@ constexpr std::array kGeneralRows = {
         .field = OPTION_FIELD(config.http.tokens_file),
     },
     Option{
+        .name = "http.backup_tokens_file",
+        .type = OptionType::kPath,
+        .reloadable = true,
+        .help = "Further tokens, all with the role `backup`. So a schedule of backups can bring its "
+                "token without a change of `http.tokens_file`.",
+        .field = OPTION_FIELD(config.http.backup_tokens_file),
+    },
+    Option{
         .name = "mqtt.shared_subscriptions",
         .type = OptionType::kChoice,
         .choices = "round_robin hash_topic hash_client local_first off",

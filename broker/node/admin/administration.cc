@@ -7,6 +7,8 @@ namespace godwit::node {
 Administration::Administration(const NodeHost::Needs& needs, const access::Sha256& sha256,
                                const chain::Chain& chain, MetricSheet& metrics)
     : peers_(needs.shards.peers()),
+      backup_tokens_(metrics.add({MetricKind::kGauge, "godwit_backup_tokens",
+                                  "Tokens with the role backup that this node knows."})),
       sign_on_(chain),
       host_(needs),
       api_({agent_, sha256, metrics, Log(needs.log.of(LogRoom::kAdmin)),
@@ -28,6 +30,7 @@ void Administration::start(std::span<const MetricSheet* const> sheets, BackupExc
 
 void Administration::set_callers(admin::Tokens tokens, const config::Config& config) {
   const config::SignOnConfig& given = config.access.sign_on;
+  backup_tokens_.set(static_cast<std::int64_t>(tokens.count(admin::Role::kBackup)));
   api_.set_callers({.tokens = std::move(tokens),
                     .sign_on = {.authenticator = given.authenticator,
                                 .header = given.header,

@@ -38,6 +38,7 @@ class Administration {
   [[nodiscard]] admin::Outcome<admin::Person> verify(std::string_view token);
 
   NodePeers* const peers_;  // It is null on a node that is alone.
+  Metric& backup_tokens_;
   chain::SignOn sign_on_;
   NodeHost host_;
   admin::Agent agent_{host_};

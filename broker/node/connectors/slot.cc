@@ -80,7 +80,7 @@ connector::Status ConnectorSlot::status() const {
     status.state = "undefined";
     status.last_error =
         "its owner has no definition, and the queue goes on filling: define it on every storage "
-        "node, or discard it with `godwit ctl connectors remove`";
+        "node, or discard it with `godwit ctl connectors remove NAME`";
   } else if (!facts_.planned->task) {
     status.state = "blocked";
     status.last_error = facts_.planned->problem;

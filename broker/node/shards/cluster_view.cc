@@ -325,6 +325,7 @@ admin::ClusterFacts describe_cluster(const ClusterKnowledge& facts, Instant now)
   }
   if (facts.state) {
     describe_copies(facts, page);
+    page.founded_at = facts.state->founded_at;
   }
   page.edge_nodes = describe_edges(facts, page.nodes.empty() ? 0 : page.nodes.back().node, now);
   if (facts.state && page.level < membership::kNewestLevel &&

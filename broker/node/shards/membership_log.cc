@@ -120,7 +120,7 @@ void MembershipLog::compare_rings(const membership::State& former,
                 {{"address", node.address},
                  {"detail",
                   "it has been away for cluster.recopy_after_seconds, so other nodes get its "
-                  "replicas. Start it, or use `godwit cluster remove`"}});
+                  "replicas. Start it, or use `godwit cluster remove NODE`"}});
     }
   }
 }

@@ -332,7 +332,7 @@ Result<void, Problems> NodeStore::load_found_shards(const std::string& directory
   if (shard_server::has_record(rows()) || std::ranges::any_of(all, is_of_a_cluster)) {
     return refuse_store(fmt::format(
         "{}: the store was made by a node of a cluster. Name the members that it had. It can run "
-        "alone when `godwit cluster remove --to-one` has removed all other nodes. {}",
+        "alone when `godwit cluster remove NODE --to-one` has removed all other nodes. {}",
         directory, advice_on_new_store(directory)));
   }
   Problems problems;

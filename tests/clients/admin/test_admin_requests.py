@@ -109,6 +109,26 @@ class Tokens(AdminOfOne):
         self.assertEqual(done.returncode, 0, done)
         self.assertEqual(self.broker.wait_for_event("admin_act", act="POST backups")["who"], "nightly")
 
+    def test_a_second_file_has_only_tokens_for_backups_and_a_reload_revokes_them(self):
+        file = str(self.broker.folder / "more")
+        token = run("token", file, "nightly", "--role", "backup").stdout.strip()
+        self.assertEqual(self.broker.metric("godwit_backup_tokens"), 0)
+        self.assertEqual(self.broker.stop(), 0)
+        self.broker.configure('[http]\nbackup_tokens_file = "more"\n')
+        self.broker.restart()
+        admin, nightly = (Admin(self.broker.http_port, one) for one in (self.tokens["all"], token))
+        self.assertEqual(self.broker.metric("godwit_backup_tokens"), 1)
+        self.assertEqual(nightly.problem("DELETE", "/backups/{id}", id=7).status, 409)
+        for name, role, fault in (("nightly", "admin", "only the role backup"), ("all", "backup", "the same name")):
+            self.broker.write("more", "")
+            run("token", file, name, "--role", role).check_returncode()
+            refused = admin.call("POST", "/config/reload")["items"][0]["reload"]
+            self.assertIn(fault, refused["problems"][0])
+            self.assertIn("nightly", " ".join(refused["still_in_force"]))
+        self.broker.write("more", "")
+        admin.call("POST", "/config/reload")
+        self.assertEqual((nightly.problem("POST", "/backups").status, self.broker.metric("godwit_backup_tokens")), (401, 0))
+
     def test_roles_and_components_have_their_usual_names_too(self):
         file = self.broker.folder / "tokens"
         tokens = [run("token", str(file), role, "--role", role).stdout.strip() for role in ("viewer", "operator", "admin")]

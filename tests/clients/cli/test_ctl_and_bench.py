@@ -8,7 +8,7 @@ import subprocess
 import unittest
 
 from kit.administration import AdminOfOne
-from kit.broker import DEADLINE_SECONDS, TOP, environment, program, run
+from kit.broker import DEADLINE_SECONDS, TOP, BrokerTest, environment, program, run
 
 
 class Ctl(AdminOfOne):
@@ -111,6 +111,20 @@ class Ctl(AdminOfOne):
         self.admin.publish("a")
         frames = self.ctl("top", "--frames", "2").stdout
         self.assertRegex(frames, r"(?s)local +yes +0 +1 +1 +- .*sleeper +no +1 .*local +yes +0 +1 +1 +0 ")
+
+
+class WithoutConfiguration(BrokerTest):
+    def test_commands_find_the_node_that_was_started_with_flags_in_their_folder(self):
+        for flags, variables in ((["--development"], {}), (["--allow-anonymous"], {"GODWIT_STORAGE__DIRECTORY": "data"})):
+            broker = self.make_broker(flags=[*flags, "--set", "storage.ballast_bytes=0", "--set", "storage.shards=1"], variables=variables)
+
+            def code_of(*words):
+                return subprocess.run([program(), *words], cwd=broker.folder, env=environment() | variables, capture_output=True,
+                                      timeout=DEADLINE_SECONDS, check=False).returncode
+
+            self.assertEqual(code_of("ctl", "nodes"), 2)
+            broker.start()
+            self.assertEqual([code_of("ctl", "nodes"), code_of("backup", "file")], [0, 0])
 
 
 class Bench(AdminOfOne):

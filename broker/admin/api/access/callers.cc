@@ -38,7 +38,7 @@ Outcome<Operator> Callers::identify(const http::Request& request, const http::Pe
   }
   if (settings_.tokens.empty()) {
     return problem(kUnauthenticated,
-                   "This node knows no token. Make one with `godwit token`, and name its file in "
+                   "This node knows no token. Make one with `godwit token FILE NAME`, and name its file in "
                    "http.tokens_file.");
   }
   return problem(kUnauthenticated, token ? "The token is not in this node's http.tokens_file."

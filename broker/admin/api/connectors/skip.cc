@@ -86,7 +86,7 @@ Outcome<ConnectorSkipped> refuse_skip(const Sighting& seen, const std::string& i
   if (!is_settled || part_that_names(id, seen) != nullptr) {
     return problem(kUnavailable,
                    "Nothing is skipped, because no owner has taken the order in time. "
-                   "`godwit ctl connectors show` has the connector's state.");
+                   "`godwit ctl connectors show NAME` has the connector's state.");
   }
   return problem(kRefused, id.empty()
                                ? "Nothing is skipped, because no message holds the connector up."

@@ -26,7 +26,7 @@ async function text_of_file(file) {
 /** @type {(text: string, draws: boolean) => {users: ListedUser[], heading: string}} */
 function read_user_list(text, draws) {
   if (/^\s*[[{][ \t]*["'{}[\]\r\n]/.test(text) || /^[^#\n]*password_hash"?[,;\t]"?\w/.test(text)) {
-    throw new Problem('For JSON and the tables of EMQX, use godwit ctl users import.');
+    throw new Problem('For JSON and the tables of EMQX, use godwit ctl users import FILE.');
   }
   const names = new Set();
   let heading = '';
@@ -133,7 +133,7 @@ const import_button = (reloading) => button('Import', () => {
       const file = chooser.querySelector('input')?.files?.[0];
       if (file && lines) throw new Problem('Give a file or lines, not both.');
       if ((file?.size ?? lines.length) > kImportBytesMax) {
-        throw new Problem(`Above ${size(kImportBytesMax)}, use godwit ctl users import.`);
+        throw new Problem(`Above ${size(kImportBytesMax)}, use godwit ctl users import FILE.`);
       }
       const {users, heading} = read_user_list(file ? await text_of_file(file) : lines, !!draws);
       if (users.length === 0) throw new Problem('The list has no user.');

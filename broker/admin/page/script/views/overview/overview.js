@@ -13,7 +13,7 @@ const connectors_link = () => el('a', {href: '#/connectors'}, 'Show the connecto
  */
 const kAdvice = {
   node_away: () => ['Start it, or mend the network. If its disk is lost, start it with an empty ',
-    'directory. If it is gone for good, use ', code('godwit cluster remove'), '.',
+    'directory. If it is gone for good, use ', code('godwit cluster remove NODE'), '.',
     ' An edge node leaves the list by itself.'],
   not_ready: () => 'That passes if it starts or copies. If it lasts, look at the other nodes.',
   disk_space_low: queues_link,
