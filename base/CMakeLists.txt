@@ -9,7 +9,7 @@ add_room(base
           containers/compact_text.h containers/fifo.h containers/growing_blocks.h
           containers/huge_pages.h containers/packed_map.h containers/shared_map.h containers/shared_text.h
           containers/thin_vector.h containers/timer_wheel.h
-          encoding/base64.h encoding/big_endian.h encoding/crc32c.h encoding/hex.h
+          encoding/address.h encoding/base64.h encoding/big_endian.h encoding/crc32c.h encoding/hex.h
           encoding/percent.h encoding/plain_text.h encoding/siphash.h encoding/split.h
           encoding/edge_ids.h encoding/web_page.h encoding/whole_number.h
           telemetry/log.h telemetry/metrics.h telemetry/per_second.h telemetry/sampler.h

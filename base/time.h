@@ -5,6 +5,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 
 namespace godwit {
 
@@ -22,6 +23,9 @@ using Instant = std::chrono::time_point<MonotonicTimeLine, Duration>;
 
 // kNever is later than every real instant.
 inline constexpr Instant kNever = Instant::max();
+
+// The end of the year 9999, in milliseconds since 1970. No later date is read or written.
+inline constexpr std::uint64_t kLastDateMilliseconds = 253'402'300'799'999;
 
 // Clock is the port to the machine's clock; base/os and the test kit implement it. Thread: any.
 class Clock {

@@ -156,7 +156,7 @@ SUB_ROOMS = {
     "broker/net/layers": "tls websocket",
     "broker/node": "process listeners store shards status admin connectors",
     "broker/node/shards": "workers backup",
-    "broker/node/store": "retained",
+    "broker/node/store": "memory retained",
     "broker/records": "protobuf commands peers rows",
     "broker/routing": "fingerprints retained tree",
     "broker/session": "tracing",

@@ -12,8 +12,8 @@ GODWIT_FIELDS(ClusterOutage, shards, absent, needed, lost, excluded);
 GODWIT_FIELDS(MemberFacts, node, address, id, disk, state, reaches, clients, shards_led, zone,
               moves_clients, replicas, replicas_held, replicas_to_move, shards);
 GODWIT_FIELDS(ClusterFacts, nodes, version, level, rebalancing, waits_for, outage, available_level,
-              next_level, role, edge_nodes, copies, is_spread, failures_tolerated,
-              replicas_to_move, founded_at);
+              next_level, role, edge_nodes, copies, is_spread, failures_tolerated, replicas_to_move,
+              founded_at);
 GODWIT_FIELDS(CopiesSet, copies, changed, replicas_to_move, message);
 GODWIT_FIELDS(LevelRaised, level, raised, message);
 

@@ -98,8 +98,8 @@ struct ClusterFacts {
   // Any so many storage nodes may fail now. It is empty if the node is no member of a cluster.
   std::optional<std::uint64_t> failures_tolerated = {};
   std::uint64_t replicas_to_move = 0;
-  // Empty nodes have founded the cluster at this Unix time, in seconds. It is 0 after a restore, on a
-  // node alone, and if they did not know level 4.
+  // Empty nodes have founded the cluster at this Unix time, in seconds. It is 0 after a restore, on
+  // a node alone, and if they did not know level 4.
   std::uint64_t founded_at = 0;
 };
 

@@ -22,7 +22,7 @@ struct ConfigSources {
   Problems problems = {};  // Command line errors, reported together with the others.
   Environment environment = {};
   os::CgroupLimits cgroup = {};
-  std::uint32_t processors = 0;  // See Config.
+  std::uint32_t processors = 0;     // See Config.
   bool checks_combinations = true;  // Without that, no node may run with the result.
 };
 

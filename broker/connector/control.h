@@ -101,7 +101,8 @@ class Control {
 // Returns the sentences for a connector whose client id a client has.
 [[nodiscard]] inline std::string describe_taken_id(const std::string& client_id) {
   return "The broker needs the client id " + client_id +
-         " for this, but a client has a session with it. `godwit ctl sessions end ID` discards that.";
+         " for this, but a client has a session with it. `godwit ctl sessions end ID` discards "
+         "that.";
 }
 
 }  // namespace godwit::connector

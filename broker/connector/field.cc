@@ -27,7 +27,7 @@ std::optional<std::string_view> level_of(std::string_view topic, std::uint32_t l
 std::optional<std::string_view> user_property_of(mqtt::PropertiesView all, std::string_view name) {
   mqtt::Property one;
   for (auto walk = all.walk(); walk.next(one);) {
-    if (one.id == mqtt::PropertyId::kUserProperty && one.text == name) {
+    if (one.is_user_property(name)) {
       return one.value;
     }
   }

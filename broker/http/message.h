@@ -35,6 +35,10 @@ struct Response {
   std::vector<Field> fields = {};  // Further fields, with values that the broker has made.
 };
 
+// Both servers say this of a head without a readable body.
+inline constexpr const char* kUnreadableBody =
+    "The only Transfer-Encoding is `chunked`, in HTTP/1.1.";
+
 // The head of one request.
 struct Head {
   Request request;
@@ -51,6 +55,10 @@ struct Head {
 struct Refusal {
   unsigned status;
   std::string_view what;  // A literal.
+
+  [[nodiscard]] std::string sentence() const {
+    return "The request is refused: " + std::string(what) + '.';
+  }
 };
 
 // Parses the head at the start of `bytes`. Returns nothing while the head is incomplete. A head

@@ -35,10 +35,8 @@ bool is_same_origin(const Request& request) {
   return !host.empty() && (vouches || names_equal(host, request.field("Host")));
 }
 
-bool is_from_own_page(const Request& request) {
-  // "none" is an address that the user has typed.
-  const std::string_view site = request.field("Sec-Fetch-Site");
-  return (site.empty() || site == "same-origin" || site == "none") && is_same_origin(request);
+bool is_for_other_site(const Request& request) {
+  return request.field("Sec-Fetch-Site").ends_with("-site");  // "same-site" or "cross-site"
 }
 
 bool is_from_this_machine(const Request& request) {

@@ -14,9 +14,8 @@ namespace godwit::http {
 
 // Returns false if the request names an Origin that is not the server's own.
 [[nodiscard]] bool is_same_origin(const Request& request);
-// For requests whose credentials a browser adds by itself. It also refuses those of other sites
-// that name no Origin, such as links and images.
-[[nodiscard]] bool is_from_own_page(const Request& request);
+// Returns whether a browser says so. It does that also where it names no Origin, as for an image.
+[[nodiscard]] bool is_for_other_site(const Request& request);
 // A site that has pointed its name at a loopback address is the same origin to a browser, so Host
 // and Origin must also be this machine's.
 [[nodiscard]] bool is_from_this_machine(const Request& request);

@@ -52,9 +52,8 @@ std::optional<std::string_view> credentials_in(std::string_view authorization,
 
 double weight_of(std::string_view type, std::string_view accept) {
   double highest = 0;
-  for (std::size_t at = 0; at < accept.size();) {
-    const std::string range = in_lower_case(accept.substr(at, accept.find(',', at) - at));
-    at += range.size() + 1;
+  for (const std::string_view given : split(accept, ',')) {
+    const std::string range = in_lower_case(given);
     if (without_blanks(std::string_view(range).substr(0, range.find(';'))) == type) {
       const std::size_t weight = range.find("q=");
       highest = std::max(highest, weight == std::string::npos

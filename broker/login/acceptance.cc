@@ -33,8 +33,8 @@ Result<void> read_attribute_object(const json& value, const std::string& source,
 }
 
 Result<void> read_expire_at(const json& value, Answer& answer) {
-  // This is the end of the year 9999. A time in milliseconds is larger, and would never come.
-  constexpr std::uint64_t kSecondsMax = 253'402'300'799;
+  // A time in milliseconds is larger, and would never come.
+  constexpr std::uint64_t kSecondsMax = kLastDateMilliseconds / 1'000;
   if (value.is_null()) {
     return {};
   }

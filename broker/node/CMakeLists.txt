@@ -16,7 +16,7 @@ add_room(node
           store/backup_files.cc store/commit_thread.cc store/disk_failure.cc store/node_store.cc
           store/node_time.cc store/peer_disks.cc store/retained/retained_start.cc
           store/retained/row_reader.cc store/shard_store.cc store/storage_probe.cc
-          store/edge_store.cc store/stored_shards.cc store/volatile_store.cc
+          store/memory/edge_store.cc store/memory/store_in_memory.cc store/stored_shards.cc store/memory/volatile_store.cc
           shards/workers/lent_turns.cc shards/workers/worker_threads.cc
   HEADERS listeners/gateway_settings.h listeners/listeners.h node.h reload.h serve.h start_log.h
           admin/administration.h admin/current_logins.h admin/live_access.h
@@ -35,7 +35,7 @@ add_room(node
           store/node_time.h store/peer_disks.h store/retained/retained_size.h
           store/retained/retained_start.h
           store/retained/row_reader.h store/shard_store.h store/storage_probe.h
-          store/edge_store.h store/stored_shards.h store/volatile_store.h
+          store/memory/edge_store.h store/memory/store_in_memory.h store/stored_shards.h store/memory/volatile_store.h
           shards/workers/lent_turns.h shards/workers/mail_budget.h shards/workers/worker_threads.h
   MAY_USE base os mqtt access crypto routing front records session shard gateway coap door net admin storage rocksdb membership replica
           shard_server peer transport otlp config relay child connector runner login chain tenancy

@@ -16,9 +16,9 @@
 #include "broker/node/listeners/io_settings.h"
 #include "broker/node/listeners/listener_facts.h"
 #include "broker/node/process/listen_problem.h"
-#include "broker/node/store/edge_store.h"
+#include "broker/node/store/memory/edge_store.h"
+#include "broker/node/store/memory/volatile_store.h"
 #include "broker/node/store/node_store.h"
-#include "broker/node/store/volatile_store.h"
 #include "storage/rocksdb/engine/rocks_store.h"
 
 namespace godwit::node {

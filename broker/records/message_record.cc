@@ -433,4 +433,9 @@ Result<MessageRecord, RecordError> take_record(BigEndianReader& from) {
   return message;
 }
 
+std::uint64_t publisher_in(std::string_view record) {
+  BigEndianReader reader(as_bytes(record));
+  return take_record(reader).value().publisher;
+}
+
 }  // namespace godwit::records

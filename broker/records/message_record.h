@@ -148,5 +148,7 @@ bool grow_older(MessageRecord& message, std::chrono::milliseconds age);
 
 // Reads the next record. Topic and properties were checked before they were written.
 [[nodiscard]] Result<MessageRecord, RecordError> take_record(BigEndianReader& from);
+// Returns the publisher of a record that this node has written or checked.
+[[nodiscard]] std::uint64_t publisher_in(std::string_view record);
 
 }  // namespace godwit::records

@@ -3,5 +3,5 @@ add_room(session
           tracing/spans.cc
   HEADERS facts.h limits.h message_queue.h outgoing_message.h packet_id_set.h send_window.h
           session.h session_key.h shares.h subscription_identifiers.h subscription_list.h
-          tracing/spans.h tracing/traces.h
+          tracing/spans.h tracing/drop_counter.h tracing/traces.h
   MAY_USE base mqtt access)

@@ -235,12 +235,21 @@ Duration Driver::begin_turn() {
   return apply_time_;
 }
 
+namespace {
+
+// Such a log is applied whatever the limits of the turn are.
+bool must_apply(const raft::Log& log, const DriverOptions& options) {
+  return log.has_committed() && log.memory_bytes() > options.unapplied_bytes_max;
+}
+
+}  // namespace
+
 void Driver::apply_early(raft::GroupId group_id, EntryReceiver& receiver, Instant until) {
   Group& one = *group(group_id);
   const raft::Log& log = one.raft.log();
   for (std::size_t done = 0; log.has_committed(); ++done) {
-    const bool must_apply = log.memory_bytes() > options_.unapplied_bytes_max;
-    if (!must_apply && (done >= options_.readies_per_turn_max || ports_.clock.now() >= until)) {
+    if (!must_apply(log, options_) &&
+        (done >= options_.readies_per_turn_max || ports_.clock.now() >= until)) {
       return;
     }
     const raft::LogIndex before = log.applied();
@@ -291,12 +300,11 @@ bool Driver::serve(Group& group, Gathered& gathered) {
     answer_reads(group, ports_.observer);
   }
   for (std::size_t done = 0; group.raft.has_ready(); ++done) {
-    const bool must_apply =
-        log.has_committed() && log.memory_bytes() > options_.unapplied_bytes_max;
-    if (!must_apply && done >= options_.readies_per_turn_max) {
+    const bool may_pause = !must_apply(log, options_);
+    if (may_pause && done >= options_.readies_per_turn_max) {
       break;
     }
-    if (!must_apply && log.has_committed() && ports_.clock.now() >= apply_until_) {
+    if (may_pause && log.has_committed() && ports_.clock.now() >= apply_until_) {
       perform(group, group.raft.ready(raft::Apply::kLater), gathered);
       return has_begun && log.applied() >= group.apply_goal;
     }

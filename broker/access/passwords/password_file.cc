@@ -38,7 +38,8 @@ std::optional<std::string> find_fault(const PasswordLine& line) {
   const std::string subject = "the password hash of \"" + std::string(line.name) + "\" is ";
   if (MosquittoHash::is_form(line.hash)) {
     return subject + "not a whole $6$ or $7$ hash of mosquitto_passwd with at most " +
-           std::to_string(kMosquittoIterationsMax) + " iterations; set it with godwit passwd FILE USER";
+           std::to_string(kMosquittoIterationsMax) +
+           " iterations; set it with godwit passwd FILE USER";
   }
   if (const auto demands = demands_of_imported_form(line.hash)) {
     return subject + "not " + *demands + "; set it with godwit passwd FILE USER";

@@ -4,6 +4,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/encoding/address.h"
 #include "base/encoding/base64.h"
 #include "broker/access/rules/rule.h"
 #include "broker/connector/field.h"
@@ -46,7 +47,6 @@ bool scan_slice(session::SessionDirectory& directory, Scan& scan, const Take& ta
 
 std::optional<LoginFacts> describe_login(const access::Grant& grant,
                                          std::uint64_t end_milliseconds) {
-  constexpr std::uint64_t kEndOfYear9999 = 253'402'300'799'999;
   if (grant.empty()) {
     return std::nullopt;
   }
@@ -63,7 +63,7 @@ std::optional<LoginFacts> describe_login(const access::Grant& grant,
     }
   }
   if (end_milliseconds != 0) {
-    facts.ends = connector::time_text(std::min(end_milliseconds, kEndOfYear9999));
+    facts.ends = connector::time_text(std::min(end_milliseconds, kLastDateMilliseconds));
   }
   return facts;
 }
@@ -122,7 +122,7 @@ bool is_selected(const session::SessionView& view, const Selection& selection) {
   return view.client_id().find(selection.search) != std::string_view::npos &&
          is_of_tenant(view, selection.tenant) &&
          (selection.user.empty() || view.user() == selection.user) &&
-         (selection.host.empty() || session::host_in(view.address()) == selection.host);
+         (selection.host.empty() || host_in(view.address()) == selection.host);
 }
 
 void keep_largest(std::vector<BacklogFacts>& backlogs, std::size_t limit) {

@@ -102,7 +102,7 @@ Result<std::size_t, Response> Api::screen(const http::Head& head, const http::Pe
     return fail(refuse(request, peer, admitted.error()));
   }
   if (!head.has_readable_body()) {
-    return fail(count(problem(kNoLength, "The only Transfer-Encoding is `chunked`, in HTTP/1.1.")));
+    return fail(count(problem(kNoLength, http::kUnreadableBody)));
   }
   if (const auto unmet = http::unmet_field(request)) {
     return fail(refuse(*unmet));
@@ -119,8 +119,7 @@ Result<std::size_t, Response> Api::screen(const http::Head& head, const http::Pe
 }
 
 Response Api::refuse(const http::Refusal& refusal) {
-  return count(
-      problem(kind_with(refusal.status), fmt::format("The request is refused: {}.", refusal.what)));
+  return count(problem(kind_with(refusal.status), refusal.sentence()));
 }
 
 Response Api::refuse(const Request& request, const http::Peer& peer, const Problem& why) {

@@ -30,6 +30,19 @@ const Route* route_of(const ContinueQuestion& question) {
   return route == here.end() ? nullptr : *route;
 }
 
+// The node that asks has checked the caller, so the call has none.
+template <class Respond>
+Outcome<Response> respond_for_node(Agent& agent, const Route& route,
+                                   const ContinueQuestion& question, const Respond& respond) {
+  const auto arguments = read_arguments(route, question.target, question.body);
+  if (!arguments) {
+    return fail(arguments.error());
+  }
+  const Operator nobody;
+  Call call(agent, nobody, *arguments);
+  return respond(call);
+}
+
 Outcome<Response> respond_to(Agent& agent, const ContinueQuestion& question) {
   const Route* route = route_of(question);
   if (route == nullptr || !route->is_continued) {
@@ -37,13 +50,8 @@ Outcome<Response> respond_to(Agent& agent, const ContinueQuestion& question) {
         kUnavailable,
         "The node that has begun this runs a version that cannot continue it for another.");
   }
-  const auto arguments = read_arguments(*route, question.target, question.body);
-  if (!arguments) {
-    return fail(arguments.error());
-  }
-  const Operator nobody;
-  Call call(agent, nobody, *arguments);
-  return respond_here(call, *route);
+  return respond_for_node(agent, *route, question,
+                          [&](Call& call) { return respond_here(call, *route); });
 }
 
 Outcome<Response> outcome_of(const ContinueReply& reply) {
@@ -131,14 +139,11 @@ ContinueReply respond_for_edge(Agent& agent, const ContinueQuestion& question) {
     return reply_of(problem(
         kUnavailable, "The storage node runs a version that cannot do this for an edge node."));
   }
-  const auto arguments = read_arguments(*route, question.target, question.body);
-  if (!arguments) {
-    return reply_of(fail(arguments.error()));
-  }
-  const Operator nobody;
-  Call call(agent, nobody, *arguments);
-  return reply_of(respond_anywhere(
-      call, *route, {.method = question.method, .target = question.target, .body = question.body}));
+  const Request request{
+      .method = question.method, .target = question.target, .body = question.body};
+  return reply_of(respond_for_node(agent, *route, question, [&](Call& call) {
+    return respond_anywhere(call, *route, request);
+  }));
 }
 
 ContinueReply reply_of(const Outcome<Response>& outcome) {

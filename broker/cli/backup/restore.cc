@@ -19,6 +19,7 @@
 #include "broker/config/print/report.h"
 #include "broker/node/store/node_time.h"
 #include "broker/node/store/stored_shards.h"
+#include "broker/shard_server/backup/backup_check.h"
 #include "broker/shard_server/backup/backup_intake.h"
 #include "broker/shard_server/backup/more_shards.h"
 
@@ -37,12 +38,25 @@ class BackupInput {
  public:
   explicit BackupInput(std::string path) : path_(std::move(path)) {}
 
-  [[nodiscard]] Result<BackupHeader> open() {
-    file_ = os::Descriptor(path_ == "-" ? ::fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0)
-                                        : ::open(path_.c_str(), O_RDONLY | O_CLOEXEC));
+  // Returns the next bytes, which are none at the end. A caller of `open` does not call it.
+  [[nodiscard]] Result<ByteView> read() {
+    if (!file_) {
+      file_ = os::Descriptor(path_ == "-" ? ::fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0)
+                                          : ::open(path_.c_str(), O_RDONLY | O_CLOEXEC));
+    }
     if (!file_) {
       return fail(os::system_error(path_, "cannot open"));
     }
+    ssize_t count = 0;
+    while ((count = ::read(file_.get(), piece_.data(), piece_.size())) < 0) {
+      if (errno != EINTR) {
+        return fail(os::system_error(path_, "cannot read"));
+      }
+    }
+    return ByteView(piece_).first(static_cast<std::size_t>(count));
+  }
+
+  [[nodiscard]] Result<BackupHeader> open() {
     const auto first = next();
     if (!first) {
       return fail(first.error());
@@ -58,15 +72,15 @@ class BackupInput {
       if (auto record = parser_.next(); !record || *record) {
         return record ? record : fail(about_it(record.error()));
       }
-      const ssize_t count = ::read(file_.get(), piece_.data(), piece_.size());
-      if (count < 0 && errno != EINTR) {
-        return fail(os::system_error(path_, "cannot read"));
+      const auto piece = read();
+      if (!piece) {
+        return fail(piece.error());
       }
-      if (count == 0) {
+      if (piece->empty()) {
         return parser_.has_rest() ? fail(about_it({"it is cut off in the middle of a record"}))
                                   : Result<std::optional<BackupParser::Record>>();
       }
-      parser_.add(ByteView(piece_).first(static_cast<std::size_t>(std::max<ssize_t>(count, 0))));
+      parser_.add(*piece);
     }
   }
 
@@ -158,20 +172,20 @@ Result<void> write_access_files(const shard_server::AccessFiles& files, const st
   return {};
 }
 
-Result<void> read_to_end(const BackupHeader& header, BackupInput& input) {
-  shard_server::BackupRows content(header.shard_count);
-  auto record = input.next();
-  for (; record && *record; record = input.next()) {
-    storage::Batch unused;
-    if (const auto taken = content.take(**record, unused); !taken) {
-      return fail(input.about_it(taken.error()));
+Result<BackupHeader> verify_whole(BackupInput input) {
+  shard_server::BackupCheck check;
+  while (true) {
+    const auto piece = input.read();
+    if (!piece) {
+      return fail(piece.error());
+    }
+    if (const auto fits = piece->empty() ? check.result() : check.add(*piece); !fits) {
+      return fail(input.about_it(fits.error()));
+    }
+    if (piece->empty()) {
+      return check.header();
     }
   }
-  if (!record) {
-    return fail(record.error());
-  }
-  const Result<void> ended = content.finish();
-  return ended ? ended : fail(input.about_it(ended.error()));
 }
 
 std::string made_at(const BackupHeader& header) {
@@ -190,10 +204,9 @@ storage::rocks::Identity identity_for(const BackupHeader& header) {
 }  // namespace
 
 int run_command(const VerifyBackupCommand& command) {
-  BackupInput input(command.file);
-  const auto header = input.open();
-  if (const auto whole = header ? read_to_end(*header, input) : fail(header.error()); !whole) {
-    return complain(whole.error().text);
+  const auto header = verify_whole(BackupInput(command.file));
+  if (!header) {
+    return complain(header.error().text);
   }
   fmt::print("{}: the backup of {} is whole. It has {} shards.\n", command.file, made_at(*header),
              header->shard_count);

@@ -137,8 +137,9 @@ Result<std::string, ApiFailure> RunningNode::fetch(http::Request request) const 
                                response->status)});
   }
   const bool lacks_token = response->status == 401 && token_.empty();
-  return fail(ApiFailure{lacks_token ? "--http needs --token-file. `godwit token FILE NAME` makes a token."
-                                     : printable(problem->at("detail").get<std::string>()),
+  return fail(ApiFailure{lacks_token
+                             ? "--http needs --token-file. `godwit token FILE NAME` makes a token."
+                             : printable(problem->at("detail").get<std::string>()),
                          response->status});
 }
 

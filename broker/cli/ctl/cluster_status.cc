@@ -102,10 +102,11 @@ std::string advice_in(const admin::ClusterFacts& page) {
   }
   for (const admin::MemberFacts& node : page.nodes) {
     if (node.state == "down") {
-      lines += visible(node.address) +
-               (page.is_spread && node.replicas_held == 0
-                    ? " is down, and has no shards. Start it, or use `godwit cluster remove NODE`.\n"
-                    : " is down. Start it; if its disk is lost, with an empty directory.\n");
+      lines +=
+          visible(node.address) +
+          (page.is_spread && node.replicas_held == 0
+               ? " is down, and has no shards. Start it, or use `godwit cluster remove NODE`.\n"
+               : " is down. Start it; if its disk is lost, with an empty directory.\n");
     }
   }
   return lines;

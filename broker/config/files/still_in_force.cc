@@ -89,8 +89,7 @@ std::string options_in_force(const Config& running, const Config& wanted) {
 std::vector<std::string> still_in_force(const InForce& running, const Config* wanted) {
   const Config& next = wanted != nullptr ? *wanted : running.config;
   std::vector<std::string> phrases{
-      tokens_in_force(running.tokens, next.http),
-      logins_in_force(running.users, next.access),
+      tokens_in_force(running.tokens, next.http), logins_in_force(running.users, next.access),
       rules_in_force(running.rules, next.access.rules_file),
       running.config.access.authenticators.empty() ? "" : "the earlier keys of the authenticators",
       wanted != nullptr ? options_in_force(running.config, next) : "all earlier options"};

@@ -166,8 +166,9 @@ constexpr std::array kGeneralRows = {
         .name = "http.backup_tokens_file",
         .type = OptionType::kPath,
         .reloadable = true,
-        .help = "Further tokens, all with the role `backup`. So a schedule of backups can bring its "
-                "token without a change of `http.tokens_file`.",
+        .help =
+            "Further tokens, all with the role `backup`. So a schedule of backups can bring its "
+            "token without a change of `http.tokens_file`.",
         .field = OPTION_FIELD(config.http.backup_tokens_file),
     },
     Option{

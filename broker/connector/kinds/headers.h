@@ -8,13 +8,14 @@
 
 #include "base/bytes.h"
 #include "broker/connector/message.h"
+#include "broker/mqtt/text/connector_names.h"
 
 namespace godwit::connector {
 
 inline constexpr std::string_view kIdHeader = "godwit-id";
 inline constexpr std::string_view kTopicHeader = "godwit-topic";
 // It lists the clusters that have sent the message out, separated by commas.
-inline constexpr std::string_view kViaHeader = "godwit-via";
+inline constexpr std::string_view kViaHeader = mqtt::kViaProperty;
 
 inline constexpr std::string_view kOwnMessageWarning =
     "messages whose header godwit-via names this cluster are not taken in again";

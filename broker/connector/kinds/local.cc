@@ -15,7 +15,7 @@ bool mark(mqtt::PropertiesView properties, std::string_view own, Bytes& marked) 
   mqtt::PropertiesWriter writer(marked);
   mqtt::Property one;
   for (auto walk = properties.walk(); walk.next(one);) {
-    if (one.id == mqtt::PropertyId::kUserProperty && one.text == kViaHeader && one.value == own) {
+    if (one.is_user_property(kViaHeader) && one.value == own) {
       return false;
     }
     // The new payload need not be text, and the expiry travels as a field.

@@ -86,9 +86,7 @@ bool Link::wait(Instant until, std::span<pollfd> others) {
 
 connector::Port::Awaited Link::awaited() {
   const Instant due = tick();
-  const auto events = static_cast<short>(connection_.has_output() ? POLLIN | POLLOUT : POLLIN);
-  awaited_ = {pollfd{.fd = connection_.descriptor(), .events = events, .revents = 0},
-              pollfd{.fd = stop_, .events = POLLIN, .revents = 0}};
+  awaited_ = {connection_.awaited(), pollfd{.fd = stop_, .events = POLLIN, .revents = 0}};
   return {awaited_, is_over() ? node_.clock.now() : due};
 }
 

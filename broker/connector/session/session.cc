@@ -124,7 +124,7 @@ void Session::connected(const client::Connected& connected) {
   }
   mqtt::Property one;
   for (auto walk = connected.properties.walk(); walk.next(one);) {
-    if (one.id != mqtt::PropertyId::kUserProperty || one.text != mqtt::kFilterTerm) {
+    if (!one.is_user_property(mqtt::kFilterTerm)) {
       continue;
     }
     if (one.value.starts_with(kLifeFilter)) {

@@ -2,6 +2,8 @@
 
 #include <string_view>
 
+#include "broker/session/tracing/drop_counter.h"
+
 namespace godwit::front {
 namespace {
 
@@ -101,9 +103,7 @@ FrontProbe::FrontProbe(MetricSheet& sheet)
   other_sent_ = &sheet.add(
       {kCounter, "godwit_other_packets_sent_total", "Packets other than PUBLISH sent to clients."});
   for (std::size_t i = 0; i < kDropValues.size(); ++i) {
-    dropped_[i] =
-        &sheet.add({kCounter, "godwit_messages_dropped_total",
-                    "Messages not delivered to a matching subscriber.", "reason", kDropValues[i]});
+    dropped_[i] = &session::add_drop_counter(sheet, kDropValues[i]);
   }
   constexpr std::array<std::string_view, 3> kDeniedValues{"publish", "subscribe", "will"};
   static_assert(kDeniedValues.size() == static_cast<std::size_t>(DeniedAction::kCount));

@@ -187,4 +187,12 @@ class FrontProbe {
   std::int64_t route_bytes_shown_ = 0;
 };
 
+// Counts a drop, and tells the traces.
+inline void note_drop(FrontProbe& probe, DropReason why, const session::Traces::About& about) {
+  probe.message_dropped(why);
+  if (probe.traces() != nullptr) {
+    probe.traces()->note_drop(about, name_of(why));
+  }
+}
+
 }  // namespace godwit::front

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/encoding/address.h"
 #include "broker/front/connections/admission/tenant_gate.h"
 #include "broker/front/connections/ownership/proven_names.h"
 #include "broker/front/fanout/sender_stamp.h"
@@ -155,7 +156,7 @@ bool ConnectFlow::is_banned(Connection& connection, std::string_view client_id,
   // Before the login it is unknown whose client id this is.
   const bool knows_id = needs_.settings.tenants == nullptr || !connection.is<AwaitConnect>();
   if (bans == nullptr || connection.is_connector ||
-      !bans->find({knows_id ? client_id : "", user_name, session::host_in(connection.address),
+      !bans->find({knows_id ? client_id : "", user_name, host_in(connection.address),
                    connection.certificate_chain()},
                   now)) {
     return false;

@@ -5,6 +5,7 @@
 
 #include "broker/front/common/mutant.h"
 #include "broker/front/state/connector_peer.h"
+#include "broker/mqtt/text/connector_names.h"
 #include "broker/mqtt/text/connector_terms.h"
 #include "broker/session/facts.h"
 
@@ -179,7 +180,7 @@ bool SessionStart::send_connack(Connection& connection, const PendingConnect& co
     writer.pair(mqtt::kFilterTerm, filter);
   }
   if (connect.asks_public_name) {
-    writer.pair(kViaProperty, public_name(needs_.settings.shards.placement_key));
+    writer.pair(mqtt::kViaProperty, public_name(needs_.settings.shards.placement_key));
   }
   if (connection.is_local && !connect.principal.grant.empty()) {
     writer.pair(kProvenUserProperty, connect.principal.user_name.view());

@@ -103,11 +103,7 @@ Outcome Delivery::cannot(const Connection& connection, mqtt::TopicName topic, Dr
 
 [[gnu::cold, gnu::noinline]] Outcome Delivery::drop(const Connection& connection,
                                                     mqtt::TopicName topic, DropReason why) {
-  probe_->message_dropped(why);
-  if (probe_->traces() != nullptr) {
-    probe_->traces()->note_drop({client_id_of(connection), connection.address, topic},
-                                name_of(why));
-  }
+  note_drop(*probe_, why, {client_id_of(connection), connection.address, topic});
   return Outcome::kDone;
 }
 
@@ -325,11 +321,8 @@ void Delivery::forget(SessionSlot& slot) {
   probe_->queue_changed(-as_delta(queue.size()), -as_delta(queue.bytes()));
   while (!queue.empty()) {
     const session::OutgoingMessage first = queue.pop();
-    probe_->message_dropped(DropReason::kSessionEnded);
-    if (probe_->traces() != nullptr) {
-      probe_->traces()->note_drop({slot.session.key.client_id.view(), {}, first.message->topic()},
-                                  name_of(DropReason::kSessionEnded));
-    }
+    note_drop(*probe_, DropReason::kSessionEnded,
+              {slot.session.key.client_id.view(), {}, first.message->topic()});
   }
   slot.session.window.for_each([&](const session::InFlight& entry) {
     // A group has taken its QoS 1 messages back, and a PUBREC has confirmed the arrival.

@@ -67,13 +67,9 @@ class GatewayPort {
 
   // Counts a message that the gateway has held for this client, and does not deliver.
   void dropped(ConnectionIndex client, mqtt::TopicName topic, DropReason reason) {
-    needs_.probe.message_dropped(reason);
-    if (needs_.probe.traces() != nullptr) {
-      needs_.probe.traces()->note_drop(
-          {client_id_of(at(client)), at(client).address,
-           mqtt::TopicName::from_checked(mounted(client, topic.text()))},
-          name_of(reason));
-    }
+    note_drop(needs_.probe, reason,
+              {client_id_of(at(client)), at(client).address,
+               mqtt::TopicName::from_checked(mounted(client, topic.text()))});
   }
 
   // The end of a login counts milliseconds since 1970, and 0 means none. No new request may use a

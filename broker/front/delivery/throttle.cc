@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "base/encoding/address.h"
 #include "broker/front/state/session_table.h"
 
 namespace godwit::front {
@@ -58,7 +59,7 @@ bool Throttle::choose(Connection& connection, const access::Subject& who, bool m
   const FrontSettings& settings = needs_.settings;
   const Candidate candidate{who.principal, who.client_id,
                             settings.listener_name(connection.listener),
-                            session::host_in(connection.address)};
+                            host_in(connection.address)};
   const RatePlan::Table* table =
       plan_ == nullptr || connection.is_connector ? nullptr : plan_->for_client(candidate);
   const bool has_tenant_rate = connection.is_mounted && connection.membership().quotas().has_rate();

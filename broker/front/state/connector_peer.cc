@@ -13,7 +13,7 @@ namespace godwit::front {
 bool asks_public_name(const mqtt::Connect& packet) {
   mqtt::Property one;
   for (auto walk = packet.properties.walk(); walk.next(one);) {
-    if (one.id == mqtt::PropertyId::kUserProperty && one.text == kViaProperty) {
+    if (one.is_user_property(mqtt::kViaProperty)) {
       return true;
     }
   }
@@ -21,7 +21,7 @@ bool asks_public_name(const mqtt::Connect& packet) {
 }
 
 std::string public_name(const HashKey& placement_key) {
-  return fmt::format("{:016x}", siphash(placement_key, as_bytes(kViaProperty)));
+  return fmt::format("{:016x}", siphash(placement_key, as_bytes(mqtt::kViaProperty)));
 }
 
 void take_connector_terms(const mqtt::Connect& packet, PendingConnect& pending) {
@@ -29,7 +29,7 @@ void take_connector_terms(const mqtt::Connect& packet, PendingConnect& pending) 
     std::uint64_t number = 0;
     mqtt::Property one;
     for (auto walk = packet.properties.walk(); walk.next(one);) {
-      if (one.id == mqtt::PropertyId::kUserProperty && one.text == name) {
+      if (one.is_user_property(name)) {
         std::from_chars(one.value.data(), one.value.data() + one.value.size(), number);
       }
     }

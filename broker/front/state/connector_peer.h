@@ -12,9 +12,7 @@ namespace godwit::front {
 // A message from a target that is too large for clients must still fit into a dead letter.
 inline constexpr std::uint32_t kConnectorExtraBytes = 15U << 20U;
 
-// A bridge whose CONNECT has this user property gets the public name of the cluster in the CONNACK.
-// It then sends back nothing that came from here.
-inline constexpr std::string_view kViaProperty = "godwit-via";
+// See mqtt::kViaProperty.
 [[nodiscard]] bool asks_public_name(const mqtt::Connect& packet);
 [[nodiscard]] std::string public_name(const HashKey& placement_key);
 

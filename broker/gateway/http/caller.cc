@@ -44,9 +44,8 @@ Result<std::string, Problem> check_origin(const http::Request& request, const Or
            "WWW-Authenticate\r\n";
   }
   // An image or a script of a foreign page names no origin, but could take a group's messages.
-  const bool is_embedded = origin == nullptr &&
-                           request.field("Sec-Fetch-Site").ends_with("-site") &&
-                           request.target != "/";
+  const bool is_embedded =
+      origin == nullptr && http::is_for_other_site(request) && request.target != "/";
   if (is_embedded || !http::is_same_origin(request)) {
     return fail(Problem{Problem::kForeignOrigin});
   }

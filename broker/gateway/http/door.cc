@@ -53,8 +53,7 @@ class Door final : public gateway::StreamGateway {
 
 Result<Call, Problem> Door::call_of(const http::Head& head) const {
   if (!head.has_readable_body()) {
-    return fail(
-        Problem{Problem::kBadRequest, "The only Transfer-Encoding is `chunked`, in HTTP/1.1."});
+    return fail(Problem{Problem::kBadRequest, http::kUnreadableBody});
   }
   if (head.body_bytes > context_.codec().maximum_packet_size) {
     return fail(Problem{Problem::kTooLarge});

@@ -43,9 +43,7 @@ Problem problem_of(mqtt::ReasonCode reason) {
 Problem problem_of(const http::Refusal& refusal) {
   const auto* row = std::ranges::find(kProblems, refusal.status, &ProblemRow::status);
   const auto kind = static_cast<Problem::Kind>(row - kProblems.begin());
-  return {kind, kind == Problem::kTooLarge
-                    ? ""
-                    : fmt::format("The request is refused: {}.", refusal.what)};
+  return {kind, kind == Problem::kTooLarge ? "" : refusal.sentence()};
 }
 
 Problem problem_of(client::RequestError error) {

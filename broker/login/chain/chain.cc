@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/encoding/address.h"
 #include "broker/access/crypto/sha256.h"
 
 namespace godwit::chain {
@@ -292,10 +293,9 @@ Chain::Verdict Chain::refuse_unclaimed(Login login) {
 // The key covers everything that a server is told. No part but the password has a zero byte.
 access::Digest256 Chain::cache_key(const Login& login) const {
   const access::Credentials& its = login.credentials;
-  const std::string_view address = its.origin.address;
   std::string text;
   for (const std::string_view part : {std::string_view(its.client_id), user_name_of(its),
-                                      address.substr(0, address.rfind(':')), login.listener}) {
+                                      host_in(its.origin.address), login.listener}) {
     text.append(part).push_back('\0');
   }
   const crypto::OpensslSha256 sha256;

@@ -14,6 +14,11 @@ inline constexpr std::string_view kConnectorPrefix = "$connector/";
 // The session keeps the name of its life as a subscription with this prefix, which a restore drops.
 inline constexpr std::string_view kLifeFilter = "$connector/life/";
 
+// This user property, or header, names a cluster that has sent the message out. A bridge whose
+// CONNECT has it gets the public name of the cluster in the CONNACK, and then sends back nothing
+// that came from there.
+inline constexpr std::string_view kViaProperty = "godwit-via";
+
 // With this PUBACK a connector says that its `select` has left the message out. It sends it only
 // from feature level 4 on. The standard lets a client send no other code of success than 0.
 inline constexpr ReasonCode kFilteredByConnector = ReasonCode::kImplementationSpecificError;

@@ -7,12 +7,12 @@
 
 #include "base/encoding/split.h"
 #include "base/encoding/whole_number.h"
+#include "base/time.h"
 #include "broker/mqtt/text/part.h"
 
 namespace godwit::mqtt {
 namespace {
 
-constexpr std::uint64_t kMillisecondsMax = 253'402'300'799'999;  // The end of the year 9999.
 constexpr std::string_view kKept = "kept:";
 
 std::optional<HistoryTime> age_of(std::string_view text) {
@@ -20,7 +20,8 @@ std::optional<HistoryTime> age_of(std::string_view text) {
   constexpr std::uint64_t kMilliseconds[] = {1'000, 60'000, 3'600'000, 86'400'000};
   const std::size_t unit = text.empty() ? std::string_view::npos : kUnits.find(text.back());
   const auto count = whole_number(text.substr(0, text.size() - 1));
-  if (unit == std::string_view::npos || !count || *count > kMillisecondsMax / kMilliseconds[unit]) {
+  if (unit == std::string_view::npos || !count ||
+      *count > kLastDateMilliseconds / kMilliseconds[unit]) {
     return std::nullopt;
   }
   return HistoryTime{*count * kMilliseconds[unit], true};
@@ -110,7 +111,7 @@ std::optional<HistoryTime> parse_history_time(std::string_view text) {
     return age_of(text.substr(1));
   }
   const auto number = whole_number(text);
-  return number && *number <= kMillisecondsMax ? HistoryTime{*number} : date_of(text);
+  return number && *number <= kLastDateMilliseconds ? HistoryTime{*number} : date_of(text);
 }
 
 Result<HistoryStart> parse_history_start(std::string_view text) {

@@ -99,6 +99,10 @@ struct Property {
   std::uint32_t number = 0;  // kByte, kU16, kU32, kVarint
   std::string_view text;     // kString; name of a kStringPair; bytes of a kBinary
   std::string_view value;    // value of a kStringPair
+
+  [[nodiscard]] constexpr bool is_user_property(std::string_view name) const {
+    return id == PropertyId::kUserProperty && text == name;
+  }
 };
 
 }  // namespace godwit::mqtt

@@ -110,8 +110,6 @@ void LiveAccess::apply(Changes changes) {
     tenant_keys = std::exchange(changed_tenants_, {});
     is_posted_ = false;
   }
-  now->ignores_user_names = config::anonymous_of(config_, now->stored.users().size() > 0) ==
-                            access::Anonymous::kEverybody;
   now->policy = before->policy;
   if (changes.rules) {
     now->policy = has_new_file ? with_rules(*files_.policy, now->stored.rules())
@@ -128,6 +126,7 @@ void LiveAccess::apply(Changes changes) {
   if (changes.users) {
     apply_users(*before, *now, names);
   }
+  now->ignores_user_names = needs_.logins.authenticators()->passwords.ignores_names();
   if (changes.rules && !is_incomplete_) {
     needs_.shards.post([policy = now->policy](auto& server) { server.set_policy(*policy); });
   }

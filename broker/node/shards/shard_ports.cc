@@ -9,6 +9,7 @@
 #include "base/os/exit_code.h"
 #include "broker/node/shards/node_shards.h"
 #include "broker/node/store/node_store.h"
+#include "broker/session/tracing/drop_counter.h"
 
 namespace godwit::node {
 
@@ -21,11 +22,6 @@ membership::Contact contact_after(std::optional<peer::Refusal> refusal) {
   return refusal ? membership::Contact::kRefuses : membership::Contact::kSilent;
 }
 
-Metric& add_dropped_mail(MetricSheet& sheet) {
-  return sheet.add({MetricKind::kCounter, "godwit_messages_dropped_total",
-                    "Messages not delivered to a matching subscriber.", "reason", "node_full"});
-}
-
 }  // namespace
 
 class NodeShards::Here final : public front::ShardPort {
@@ -33,7 +29,7 @@ class NodeShards::Here final : public front::ShardPort {
   explicit Here(NodeShards& shards)
       : shards_(shards),
         turn_(shards.turn_),
-        dropped_(add_dropped_mail(shards.metrics_)),
+        dropped_(session::add_drop_counter(shards.metrics_, "node_full")),
         cpu_time_(shards.metrics_.add(
             {.kind = MetricKind::kCounter,
              .name = "godwit_shard_exchange_cpu_seconds_total",
@@ -394,7 +390,7 @@ void NodeShards::answer(ThreadIndex front, std::vector<records::Answer>& answers
 class NodeShards::There final : public front::ShardPort {
  public:
   explicit There(NodeShards& shards)
-      : shards_(shards), dropped_(add_dropped_mail(shards.metrics_)) {}
+      : shards_(shards), dropped_(session::add_drop_counter(shards.metrics_, "node_full")) {}
 
   void exchange(records::ShardMail& mail, std::vector<records::Answer>& /*answers*/,
                 Instant /*now*/) override {

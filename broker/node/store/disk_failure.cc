@@ -11,7 +11,8 @@ void DiskFailure::end(std::string_view what) {
              {{"what", what},
               {"detail",
                "the node stops, so that nothing is acknowledged that may not be there; look at the "
-               "disk and its free space, then start again; if that does not help, `godwit recover --directory FOLDER` "
+               "disk and its free space, then start again; if that does not help, `godwit recover "
+               "--directory FOLDER` "
                "tells what is damaged"}});
   std::_Exit(os::kExitDisk);
 }

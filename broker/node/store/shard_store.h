@@ -1,6 +1,6 @@
 // A ShardStore holds the logs and the states of a node's shards: on disk (store/node_store.h), or
-// in memory if `storage.enabled` is false (store/volatile_store.h). The shards work alike on both.
-// An edge node has no shards to store (store/edge_store.h).
+// in memory if `storage.enabled` is false (store/memory/volatile_store.h). The shards work alike on
+// both. An edge node has no shards to store (store/memory/edge_store.h).
 //
 // The node owns it, and it is destroyed after all readers of rows. The owner's thread calls it at
 // the start, except where a method names another thread.

@@ -48,7 +48,7 @@ std::optional<TraceParent> parse_traceparent(std::string_view text) {
 std::optional<TraceParent> traceparent_of(const mqtt::Publish& publish) {
   mqtt::Property property;
   for (auto walk = publish.properties.walk(); walk.next(property);) {
-    if (property.id == mqtt::PropertyId::kUserProperty && property.text == "traceparent") {
+    if (property.is_user_property("traceparent")) {
       return parse_traceparent(property.value);
     }
   }
@@ -60,7 +60,7 @@ std::string tracestate_of(const mqtt::Publish& publish) {
   std::string state;
   mqtt::Property property;
   for (auto walk = publish.properties.walk(); walk.next(property) && state.size() <= kBytesMax;) {
-    if (property.id == mqtt::PropertyId::kUserProperty && property.text == "tracestate") {
+    if (property.is_user_property("tracestate")) {
       state.append(state.empty() ? "" : ",").append(property.value.substr(0, kBytesMax + 1));
     }
   }

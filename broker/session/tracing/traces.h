@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/encoding/address.h"
 #include "broker/mqtt/text/topic.h"
 #include "broker/session/facts.h"
 
@@ -44,12 +45,6 @@ struct Trace {
   std::shared_ptr<TraceSink> sink;
   std::size_t payload_bytes_max = 0;
 };
-
-// Returns "192.0.2.7" for "192.0.2.7:40312", and "::1" for "[::1]:40312".
-[[nodiscard]] inline std::string_view host_in(std::string_view address) {
-  const std::string_view host = address.substr(0, address.rfind(':'));
-  return host.starts_with('[') ? host.substr(1, host.size() - 2) : host;
-}
 
 class Traces {
  public:

@@ -18,12 +18,12 @@ Result<void> BackupCheck::take(const BackupParser::Record& record) {
     storage::Batch unused;
     return content_->take(record, unused);
   }
-  const auto header =
+  header_ =
       record.kind == BackupRecordKind::kHeader ? read_backup_header(record.body) : std::nullopt;
-  if (!header) {
+  if (!header_) {
     return fail(Error{"it is damaged: it has no header"});
   }
-  content_.emplace(header->shard_count);
+  content_.emplace(header_->shard_count);
   return {};
 }
 

@@ -15,11 +15,14 @@ class BackupCheck {
   [[nodiscard]] Result<void> add(ByteView bytes);
   // Succeeds if the bytes so far are exactly one whole backup.
   [[nodiscard]] Result<void> result() const;
+  // The result must have succeeded.
+  [[nodiscard]] const BackupHeader& header() const { return header_.value(); }
 
  private:
   [[nodiscard]] Result<void> take(const BackupParser::Record& record);
 
   BackupParser parser_;
+  std::optional<BackupHeader> header_;
   std::optional<BackupRows> content_;  // It is empty before the header.
 };
 

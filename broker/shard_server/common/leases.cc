@@ -121,8 +121,7 @@ bool Leases::is_outlived(const records::Publish& publish, std::size_t shard_coun
   if (publish.received >= last_lost_at_ || planted(Mutant::kKeepsGivenUp)) {
     return false;
   }
-  BigEndianReader reader(as_bytes(publish.record));
-  const std::uint64_t publisher = records::take_record(reader).value().publisher;
+  const std::uint64_t publisher = records::publisher_in(publish.record);
   const auto found = held_.find(ShardId(static_cast<std::uint16_t>(publisher % shard_count)));
   return publisher != 0 && found != held_.end() && publish.received < found->second.lost_at;
 }

@@ -4,17 +4,13 @@
 
 #include "base/telemetry/stages.h"
 #include "broker/records/message_record.h"
+#include "broker/session/tracing/drop_counter.h"
 
 namespace godwit::shard_server {
 namespace {
 
 constexpr auto kCounter = MetricKind::kCounter;
 constexpr auto kGauge = MetricKind::kGauge;
-
-Metric* add_drops(MetricSheet& sheet, std::string_view reason) {
-  return &sheet.add({kCounter, "godwit_messages_dropped_total",
-                     "Messages not delivered to a matching subscriber.", "reason", reason});
-}
 
 }  // namespace
 
@@ -33,13 +29,13 @@ Probe::Probe(MetricSheet& sheet)
       session_bytes_(&sheet.add({kGauge, "godwit_shard_memory_bytes",
                                  "Memory of sessions, subscriptions and delayed wills in shards, "
                                  "about."})),
-      queue_full_(add_drops(sheet, "queue_full")),
-      expired_(add_drops(sheet, "expired")),
-      not_authorized_(add_drops(sheet, "not_authorized")),
-      cleared_(add_drops(sheet, "cleared")),
-      session_ended_(add_drops(sheet, "session_ended")),
-      node_full_(add_drops(sheet, "node_full")),
-      overtaken_(add_drops(sheet, "overtaken")),
+      queue_full_(&session::add_drop_counter(sheet, "queue_full")),
+      expired_(&session::add_drop_counter(sheet, "expired")),
+      not_authorized_(&session::add_drop_counter(sheet, "not_authorized")),
+      cleared_(&session::add_drop_counter(sheet, "cleared")),
+      session_ended_(&session::add_drop_counter(sheet, "session_ended")),
+      node_full_(&session::add_drop_counter(sheet, "node_full")),
+      overtaken_(&session::add_drop_counter(sheet, "overtaken")),
       dead_letters_(&sheet.add({kCounter, "godwit_dead_letters_total",
                                 "Dropped messages that shards turned into dead letters."})),
       dead_letters_lost_(&sheet.add({kCounter, "godwit_dead_letters_lost_total",

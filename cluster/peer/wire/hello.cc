@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "base/encoding/address.h"
 #include "proto/peer/v1/hello.pb.h"
 
 namespace godwit::peer {
@@ -67,14 +68,8 @@ Result<Hello, Refusal> decode_hello(ByteView bytes) {
 
 std::string_view host_of(std::string_view address) {
   const std::size_t colon = address.rfind(':');
-  if (colon == std::string_view::npos || colon + 1 == address.size()) {
-    return {};
-  }
-  std::string_view host = address.substr(0, colon);
-  if (host.size() > 2 && host.front() == '[' && host.back() == ']') {
-    host = host.substr(1, host.size() - 2);
-  }
-  return host;
+  const bool has_port = colon != std::string_view::npos && colon + 1 < address.size();
+  return has_port ? host_in(address) : std::string_view();
 }
 
 bool is_loopback(std::string_view address) {

@@ -8,7 +8,7 @@ import subprocess
 import unittest
 
 from kit.administration import AdminOfOne
-from kit.broker import DEADLINE_SECONDS, TOP, BrokerTest, environment, program, run
+from kit.broker import DEADLINE_SECONDS, TOP, BrokerTest, environment, program, run, table
 
 
 class Ctl(AdminOfOne):
@@ -115,11 +115,13 @@ class Ctl(AdminOfOne):
 
 class WithoutConfiguration(BrokerTest):
     def test_commands_find_the_node_that_was_started_with_flags_in_their_folder(self):
-        for flags, variables in ((["--development"], {}), (["--allow-anonymous"], {"GODWIT_STORAGE__DIRECTORY": "data"})):
-            broker = self.make_broker(flags=[*flags, "--set", "storage.ballast_bytes=0", "--set", "storage.shards=1"], variables=variables)
+        for flags, directory in (("--development", None), ("--allow-anonymous", "data")):
+            broker = self.make_broker(flags=[flags, "--set", "storage.ballast_bytes=0", "--set", "storage.shards=1"],
+                                      config=table("storage", directory=directory) if directory else "")
+            config = ["--config", broker.configure(table("storage", directory=directory))] if directory else []
 
             def code_of(*words):
-                return subprocess.run([program(), *words], cwd=broker.folder, env=environment() | variables, capture_output=True,
+                return subprocess.run([program(), *words, *config], cwd=broker.folder, env=environment(), capture_output=True,
                                       timeout=DEADLINE_SECONDS, check=False).returncode
 
             self.assertEqual(code_of("ctl", "nodes"), 2)

@@ -86,7 +86,8 @@ class SignOn(WithPage, IdentityTest):
         self.page.command("Network.clearBrowserCookies")
         self.page.expect("The proxy asks you to sign on again")
         self.inspect("sign-on")
-        self.page.click("Sign on again")
+        # `click` cannot confirm a click that leaves the page.
+        self.page.run("() => [...document.querySelectorAll('button')].find((one) => one.textContent === 'Sign on again').click()")
         self.answer_provider("carl")
         self.page.expect("carl@example.org has signed on, but has none of the roles")
 

@@ -5,7 +5,7 @@
 #include "broker/config/checks/check.h"
 #include "broker/node/shards/client_drain.h"
 #include "broker/node/status/operations.h"
-#include "broker/node/store/edge_store.h"
+#include "broker/node/store/memory/edge_store.h"
 #include "tests/unit/node/store_kit.h"
 
 namespace godwit::node {

@@ -37,9 +37,10 @@ Outcome<Operator> Callers::identify(const http::Request& request, const http::Pe
                                settings_.sign_on.header));
   }
   if (settings_.tokens.empty()) {
-    return problem(kUnauthenticated,
-                   "This node knows no token. Make one with `godwit token FILE NAME`, and name its file in "
-                   "http.tokens_file.");
+    return problem(
+        kUnauthenticated,
+        "This node knows no token. Make one with `godwit token FILE NAME`, and name its file in "
+        "http.tokens_file.");
   }
   return problem(kUnauthenticated, token ? "The token is not in this node's http.tokens_file."
                                          : "Send the header field `Authorization: Bearer TOKEN`.");
@@ -61,7 +62,7 @@ std::string_view Callers::signed_token_in(const http::Request& request) const {
 
 Outcome<Operator> Callers::identify_person(const http::Request& request) const {
   // The proxy adds the token to whatever has its cookie, also to the requests of a foreign page.
-  if (!http::is_from_own_page(request)) {
+  if (http::is_for_other_site(request) || !http::is_same_origin(request)) {
     return problem(kForbidden,
                    "A browser has sent this for a page of another site. Sign-on serves only "
                    "Godwit's own page.");

@@ -12,7 +12,7 @@ namespace {
 // Earlier properties of the same name are the publisher's.
 std::string_view take_last_property(std::vector<mqtt::Property>& all, std::string_view name) {
   const auto last = std::find_if(all.rbegin(), all.rend(), [&](const mqtt::Property& one) {
-    return one.id == mqtt::PropertyId::kUserProperty && one.text == name;
+    return one.is_user_property(name);
   });
   if (last == all.rend()) {
     return {};

@@ -7,6 +7,7 @@
 
 #include "broker/client/send_window.h"
 #include "broker/connector/kinds/mqtt/via.h"
+#include "broker/mqtt/text/connector_names.h"
 #include "broker/outbound/reader/files.h"
 #include "broker/outbound/url.h"
 
@@ -32,7 +33,7 @@ client::ClientSettings settings_without_login(const Definition& definition,
   settings.acknowledges_late = true;
   settings.connects_once = true;
   settings.keep_alive_seconds = definition.keep_alive_seconds;
-  settings.user_properties = {{std::string(Via::kProperty), std::string(port.cluster_name())}};
+  settings.user_properties = {{std::string(mqtt::kViaProperty), std::string(port.cluster_name())}};
   // No Maximum Packet Size is announced, because a broker discards what is larger (MQTT-3.1.2-25).
   settings.limits.in_flight_max = std::min(definition.in_flight_max, client::kInFlightCeiling);
   settings.limits.receive_maximum = settings.limits.in_flight_max;

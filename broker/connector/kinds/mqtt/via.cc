@@ -1,10 +1,12 @@
 #include "broker/connector/kinds/mqtt/via.h"
 
+#include "broker/mqtt/text/connector_names.h"
+
 namespace godwit::bridge {
 namespace {
 
 bool is_via(const mqtt::Property& property) {
-  return property.id == mqtt::PropertyId::kUserProperty && property.text == Via::kProperty;
+  return property.is_user_property(mqtt::kViaProperty);
 }
 
 }  // namespace
@@ -34,7 +36,7 @@ std::optional<mqtt::PropertiesView> Via::cross(mqtt::PropertiesView properties) 
       writer.add(one);
     }
   }
-  writer.pair(kProperty, from_);
+  writer.pair(mqtt::kViaProperty, from_);
   return mqtt::PropertiesView::from_checked(written_);
 }
 

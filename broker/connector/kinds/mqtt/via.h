@@ -14,8 +14,6 @@ namespace godwit::bridge {
 // A Via serves one direction of a bridge.
 class Via {
  public:
-  static constexpr std::string_view kProperty = "godwit-via";
-
   Via() = default;
   Via(std::string from, std::string to) : from_(std::move(from)), to_(std::move(to)) {}
   // A remote Godwit names itself in its CONNACK. Any other broker is named after the connector.

@@ -2,6 +2,8 @@
 
 #include <string>
 
+#include "base/encoding/address.h"
+
 namespace godwit::front {
 
 mqtt::ReasonCode code_of_limit(const Connection& connection, mqtt::ReasonCode reason) {
@@ -14,7 +16,7 @@ std::optional<RateGate::Refusal> RateGate::before_login(const Connection& connec
   if (settings.rates == nullptr) {
     return std::nullopt;
   }
-  const std::string_view host = session::host_in(connection.address);
+  const std::string_view host = host_in(connection.address);
   const RatePlan::Table* table =
       settings.rates->for_connect(settings.listener_name(connection.listener), host);
   if (table == nullptr) {

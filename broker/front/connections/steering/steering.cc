@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "base/encoding/address.h"
 #include "broker/front/connections/admission/tenant_gate.h"
 
 namespace godwit::front {
@@ -68,7 +69,7 @@ void Steering::expel(const access::Bans& who, std::string_view explanation) {
     const access::Principal* principal = principal_of(connection);
     if (principal == nullptr || (!is_ban && !principal->grant.empty()) || connection.is_connector ||
         !who.find({client_id_of(connection), principal->user_name.view(),
-                   session::host_in(connection.address), connection.certificate_chain()},
+                   host_in(connection.address), connection.certificate_chain()},
                   needs_.now)) {
       return;
     }

@@ -31,7 +31,7 @@ ReasonCode code_of(HistoryFault fault) {
 bool asks_for_marks(const mqtt::Subscribe& packet) {
   mqtt::Property one;
   for (auto walk = packet.properties.walk(); walk.next(one);) {
-    if (one.id == mqtt::PropertyId::kUserProperty && one.text == mqtt::kHistoryMarkProperty) {
+    if (one.is_user_property(mqtt::kHistoryMarkProperty)) {
       return true;
     }
   }

@@ -142,9 +142,9 @@ void Uplink::connected(const client::Connected& event) {
   has_empty_session_ = true;
   mqtt::Property one;
   for (auto walk = event.properties.walk(); walk.next(one);) {
-    if (one.id == mqtt::PropertyId::kUserProperty && one.text == kProvenUserProperty) {
+    if (one.is_user_property(kProvenUserProperty)) {
       context_.proven_user = one.value;
-    } else if (one.id == mqtt::PropertyId::kUserProperty && one.text == mqtt::kFilterTerm) {
+    } else if (one.is_user_property(mqtt::kFilterTerm)) {
       has_empty_session_ = false;
     }
   }

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "base/encoding/address.h"
 #include "broker/mqtt/text/utf8.h"
 
 namespace godwit::http_login {
@@ -13,9 +14,7 @@ namespace {
 using login::Question;
 
 std::string_view peer_host(const Question& question) {
-  const std::string_view address = question.credentials.origin.address;
-  return address.starts_with('[') ? address.substr(1, address.find(']') - 1)
-                                  : address.substr(0, address.rfind(':'));
+  return host_in(question.credentials.origin.address);
 }
 
 struct Placeholder {

@@ -66,7 +66,6 @@ std::optional<Judgement> check_signature(const Token& token, const KeySet& set) 
 
 // Returns the end of the token. Both it and `now` are in milliseconds since 1970.
 Result<std::uint64_t> check_times(const json& claims, double now) {
-  constexpr double kYear10000 = 253'402'300'800'000;
   if (!member(claims, "exp").is_number()) {
     return fail(Error{"the token has no end: exp is missing or no number"});
   }
@@ -74,7 +73,7 @@ Result<std::uint64_t> check_times(const json& claims, double now) {
   if (end < now + 1) {
     return fail(Error{"the token has expired"});
   }
-  if (end >= kYear10000) {
+  if (end > static_cast<double>(kLastDateMilliseconds)) {
     return fail(Error{"the token has no end: exp, which counts seconds, is after the year 9999"});
   }
   const json& start = member(claims, "nbf");

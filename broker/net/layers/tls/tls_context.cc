@@ -99,10 +99,7 @@ void use_certificate(SSL_CTX* context, const TlsCertificate& settings, Problems&
     return;
   }
   put_leaf_first(*chain, key->get());
-  const OpensslPointer<STACK_OF(X509)> others(sk_X509_new_null());
-  for (std::size_t i = 1; i < chain->size(); ++i) {
-    CHECK(sk_X509_push(others.get(), (*chain)[i].release()) > 0);
-  }
+  const auto others = stack_of(std::span(*chain).subspan(1));
   ERR_clear_error();
   if (SSL_CTX_use_cert_and_key(context, chain->front().get(), key->get(), others.get(), 1) != 1) {
     note(problems,

@@ -106,14 +106,8 @@ std::string name_text(const X509_NAME* name) {
 
 // The stack is empty if the text is broken.
 OpensslPointer<STACK_OF(X509)> certificate_stack(const TlsText& text) {
-  OpensslPointer<STACK_OF(X509)> stack(sk_X509_new_null());
-  CHECK(stack != nullptr);
-  if (auto certificates = parse_certificates(text)) {
-    for (OpensslPointer<X509>& one : *certificates) {
-      CHECK(sk_X509_push(stack.get(), one.release()) > 0);
-    }
-  }
-  return stack;
+  auto certificates = parse_certificates(text);
+  return certificates ? stack_of(*certificates) : stack_of({});
 }
 
 }  // namespace

@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <string_view>
 
+#include "base/check.h"
+
 namespace godwit::net {
 namespace {
 
@@ -76,6 +78,15 @@ Result<std::vector<OpensslPointer<Object>>> parse_all(const TlsText& text, std::
 }
 
 }  // namespace
+
+OpensslPointer<STACK_OF(X509)> stack_of(std::span<OpensslPointer<X509>> certificates) {
+  OpensslPointer<STACK_OF(X509)> stack(sk_X509_new_null());
+  CHECK(stack != nullptr);
+  for (OpensslPointer<X509>& one : certificates) {
+    CHECK(sk_X509_push(stack.get(), one.release()) > 0);
+  }
+  return stack;
+}
 
 std::string take_openssl_error() {
   const unsigned long code = ERR_peek_last_error();

@@ -4,6 +4,7 @@
 // nothing is skipped silently. An encrypted key without a password is an error too, never a prompt.
 #pragma once
 
+#include <span>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,9 @@ namespace godwit::net {
 // Moves the key's certificate to the front, and each issuer after the certificate that it signed.
 // Returns false and changes nothing if the key's certificate is already first or is missing.
 bool put_leaf_first(std::vector<OpensslPointer<X509>>& chain, EVP_PKEY* key);
+
+// Takes the certificates over.
+[[nodiscard]] OpensslPointer<STACK_OF(X509)> stack_of(std::span<OpensslPointer<X509>> certificates);
 
 // Returns the text of OpenSSL's last error and clears the error queue.
 [[nodiscard]] std::string take_openssl_error();

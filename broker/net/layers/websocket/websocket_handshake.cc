@@ -9,6 +9,7 @@
 #include "base/check.h"
 #include "base/encoding/base64.h"
 #include "broker/http/origins.h"
+#include "broker/http/parts.h"
 
 namespace godwit::net {
 namespace {
@@ -72,7 +73,7 @@ Result<std::string, http::Refusal> answer_upgrade(const http::Head& head,
                                                   const WebSocketSettings& settings) {
   const http::Request& request = head.request;
   const std::string_view target(request.target);
-  if (settings.path != "*" && target.substr(0, target.find('?')) != settings.path) {
+  if (settings.path != "*" && http::path_in(target) != settings.path) {
     return refused(404, "there is no WebSocket at this path");
   }
   if (request.method != "GET" || head.version_1_0) {

@@ -30,8 +30,7 @@ void LaneGuard::look(Instant now) {
 }
 
 bool LaneGuard::is_under_stale_lease(std::string_view record) const {
-  BigEndianReader reader(as_bytes(record));
-  const std::uint64_t publisher = records::take_record(reader).value().publisher;
+  const std::uint64_t publisher = records::publisher_in(record);
   return publisher != 0 && stale_[publisher % stale_.size()];
 }
 
