@@ -158,8 +158,6 @@ class Driver {
                                                                Request request);
   void touch(Group& group);
   void list_groups();
-  // Such a log is applied whatever the limits of the turn are.
-  [[nodiscard]] bool must_apply(const raft::Log& log) const;
   // Performs the group's pending actions. Returns false if the time ran out before it was served.
   bool serve(Group& group, Gathered& gathered);
   // Performs the actions in one Ready of a group.

@@ -30,8 +30,9 @@ class TopicLevels {
  public:
   explicit TopicLevels(std::string_view text) : rest_(text) {}
 
-  // Sets `level` to the next level. Returns false if there are no more levels.
-  bool next(std::string_view& level) {
+  // Sets `level` to the next level. Returns false if there are no more levels. In a large batch the
+  // compiler would not inline it, which costs the matching of a rule a fifth more.
+  [[gnu::always_inline]] bool next(std::string_view& level) {
     if (done_) {
       return false;
     }

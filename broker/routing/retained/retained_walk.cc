@@ -59,10 +59,10 @@ WalkStep walk_step(mqtt::TopicFilter filter, mqtt::TopicName topic, std::string&
     }
     if (wildcard) {
       plus_end = begin + level.size();
-    } else if (level < wanted) {
+    } else if (const int order = level.compare(wanted); order < 0) {
       target.assign(text.substr(0, begin)).append(wanted);
       return WalkStep::kSeek;
-    } else if (level > wanted) {
+    } else if (order > 0) {
       return leave(text, plus_end, target);
     }
     begin += level.size() + 1;
