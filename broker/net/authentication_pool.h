@@ -1,8 +1,8 @@
 // Authenticates clients. Steps of enhanced authentication and drawn secrets are answered at once.
 // Passwords are checked on the pool's own threads, because a password hash is expensive on purpose:
-// it takes about 20 ms and 19 MiB. The number of threads bounds the memory, and the length of the
-// queue bounds the waiting time. When the queue is full, the answer is kBusy at once, and the
-// client may try again.
+// it takes tens of milliseconds and 19 MiB. The number of threads bounds the memory, and the length
+// of the queue bounds the waiting time. When the queue is full, the answer is kBusy at once, and
+// the client may try again.
 //
 // The queue is served in order, and a login that has succeeded before does not wait in it
 // (broker/access/authentication/login_cache.h). So a hash is not wasted on a client that gives up

@@ -1,7 +1,7 @@
 // Implements the port of broker/access with Argon2id (RFC 9106) and salts from the kernel.
 //
-// Thread: any, several at a time; each call takes about 20 ms and `memory_kib` of memory, which the
-// library wipes. The caller bounds how many run.
+// Thread: any, several at a time; a call takes tens of milliseconds and `memory_kib` of memory,
+// which the library wipes. The caller bounds how many run.
 #pragma once
 
 #include <cstddef>

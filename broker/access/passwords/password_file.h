@@ -16,8 +16,8 @@
 
 namespace godwit::access {
 
-// Hashes passwords; broker/access/crypto implements it. It is slow on purpose (about 20 ms and 19
-// MiB), so calls come from a bounded pool of threads, never from an I/O thread. Thread: any.
+// Hashes passwords; broker/access/crypto implements it. It is slow on purpose (tens of milliseconds
+// and 19 MiB), so calls come from a bounded pool of threads, never from an I/O thread. Thread: any.
 class PasswordHasher {
  public:
   virtual ~PasswordHasher() = default;

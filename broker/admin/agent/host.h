@@ -106,7 +106,7 @@ class Host {
   [[nodiscard]] virtual std::uint64_t metric(std::string_view name) const = 0;
   [[nodiscard]] virtual std::shared_ptr<const AccessState> access() const = 0;
   [[nodiscard]] virtual connector::Control* connectors() const = 0;  // It may be null.
-  // This one blocks for some 20 ms.
+  // This one blocks for tens of milliseconds.
   [[nodiscard]] virtual Result<std::string> hash(std::string_view password, bool for_scram) = 0;
   [[nodiscard]] virtual access::DrawnSecret draw_secret() = 0;
   // Returns whether the feature level allows this feature.

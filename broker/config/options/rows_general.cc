@@ -296,7 +296,7 @@ constexpr std::array kGeneralRows = {
         .type = OptionType::kInteger,
         .min = 1,
         .max = 64,
-        .help = "Threads that check passwords; a check takes about 20 ms and 19 MiB.",
+        .help = "Threads that check passwords; a check takes tens of milliseconds and 19 MiB.",
         .field = OPTION_FIELD(config.access.authentication_threads),
     },
     Option{
