@@ -1,8 +1,8 @@
-"""Measures what the loads of a fleet cost, beside the last release, and prints one table.
+"""Measures what the loads of a fleet cost, beside version 0.2.0, and prints one table.
 
   fleet.py                                   all loads
   fleet.py --loads fleet,thin --only this    for tuning
-  fleet.py --peers --write                   makes the table of docs/performance.md: its loads, with RabbitMQ and NATS
+  fleet.py --peers --write                   makes the tables of docs/performance.md and results.md, with RabbitMQ and NATS
 
 Exit status: 0 fine, whatever the figures are; 1 a message was lost, or a run has failed; 2 it could
 not begin.
@@ -31,11 +31,13 @@ from bench.costs.traffic import WARMUP_SECONDS, Generators
 from bench.harness import measure, procfs, programs
 from bench.harness.broker import BrokerFailed, PortSource
 from faults.marks import replaced
+from faults.reports import version_of
 from kit import released
 from kit.raw_client import Closed
 from run import raise_descriptor_limit
 
 DOCS = programs.TOP / "docs"
+RESULTS = programs.BENCH / "results.md"
 OPEN_FILES = 4096
 # The test kit raises AssertionError for what it did not expect of a broker.
 FAILURES = (measure.LoadFailed, BrokerFailed, Closed, AssertionError, OSError, subprocess.SubprocessError)
@@ -43,13 +45,18 @@ FAILURES = (measure.LoadFailed, BrokerFailed, Closed, AssertionError, OSError, s
 
 @dataclasses.dataclass(frozen=True)
 class Suite:
-    """Says what `./dev bench NAME` measures, and what its table shows."""
+    """Says what `./dev bench NAME` measures, and what its tables show.
+
+    `page` belongs to the manual, and compares this version with other brokers. `record` compares it
+    with the release and the floor.
+    """
 
     name: str
     release: str
     page: pathlib.Path
     loads: Mapping[str, Load]
     loads_of_page: Sequence[str]
+    loads_of_record: Sequence[str]  # These include the loads of the page.
     columns: Mapping[str, str]
     seconds: int
     warmup_seconds: float
@@ -57,6 +64,7 @@ class Suite:
     started_ahead: int
     peers: Sequence[others.Comparison] = ()
     floors: Sequence[others.Comparison] = ()
+    record: pathlib.Path = RESULTS
 
     @property
     def mark(self) -> str:
@@ -66,10 +74,19 @@ class Suite:
         wanted = [*(() if arguments.only else self.floors), *(self.peers if arguments.peers else ())]
         return [one for one in wanted if one.load in arguments.loads]
 
+    def write(self, results: Mapping[str, figures.Rounds], about_page: str, about_record: str) -> None:
+        ours = {THIS, RELEASED, *(one.kind.title() for one in self.floors)}
+        peers = {name for by_program in results.values() for name in by_program} - ours
+        for_users = figures.table_of_manual(figures.only(results, self.loads_of_page, {THIS, *peers}), self.columns)
+        for_us = figures.table(figures.only(results, self.loads_of_record, ours), self.columns)
+        for file, lines in ((self.page, [*for_users, "", about_page]), (self.record, [*for_us, "", about_record])):
+            file.write_text(replaced(file.read_text(), self.mark, lines))
 
+
+WRITTEN_LOADS = ("fleet", "fleet-alone", "paced", "firmware", "pairs")
 FLEET = Suite(
     name="fleet", release=released.SECOND_RELEASE, page=DOCS / "performance.md", loads=LOADS,
-    loads_of_page=("fleet", "fleet-alone", "paced", "firmware", "pairs"), columns=figures.COLUMNS,
+    loads_of_page=WRITTEN_LOADS, loads_of_record=WRITTEN_LOADS, columns=figures.COLUMNS,
     seconds=3, warmup_seconds=WARMUP_SECONDS, started_ahead=3,
     peers=[others.Comparison("pairs", kind, others.pairs) for kind in (others.RabbitMq, others.Nats)])
 
@@ -141,7 +158,7 @@ def parse(words: Sequence[str], suite: Suite) -> argparse.Namespace:
     parser.add_argument("--set", action="append", default=[], dest="settings", metavar="KEY=VALUE",
                         help="an option of this version, which the released program does not get; may be repeated")
     parser.add_argument("--peers", action="store_true", help="measure other brokers too, with the loads that they can take")
-    parser.add_argument("--write", action="store_true", help=f"measure the loads of docs/{suite.page.name}, and write its table")
+    parser.add_argument("--write", action="store_true", help=f"write the tables of docs/{suite.page.name} and {suite.record.name}")
     arguments = parser.parse_args(words)
     if unknown := [name for name in arguments.loads or () if name not in suite.loads]:
         parser.error(f"there is no load {unknown[0]!r}, only {', '.join(suite.loads)}")
@@ -151,7 +168,7 @@ def parse(words: Sequence[str], suite: Suite) -> argparse.Namespace:
         parser.error(f"--set takes KEY=VALUE, not {wrong[0]!r}")
     if arguments.write and (arguments.loads or arguments.only or arguments.settings):
         parser.error("--write replaces the whole table, so it goes with none of --loads, --only and --set")
-    arguments.loads = arguments.loads or list(suite.loads_of_page if arguments.write else suite.loads)
+    arguments.loads = arguments.loads or list(suite.loads_of_record if arguments.write else suite.loads)
     if arguments.peers and not any(one.load in arguments.loads for one in suite.peers):
         arguments.loads += [one.load for one in suite.peers[:1]]
     return arguments
@@ -168,11 +185,14 @@ def copy_programs(arguments: argparse.Namespace, folder: pathlib.Path, release: 
     return copies
 
 
-def circumstances(godwits: dict[str, pathlib.Path]) -> str:
+def measured_on() -> str:
     machine = procfs.machine()
-    versions = [f"*{name}* is {subprocess.check_output([program, 'version'], text=True).splitlines()[0]}"
-                for name, program in godwits.items()]
-    return f"Measured on {machine['cores']} cores of {machine['cpu']}; {', and '.join(versions)}."
+    return f"Measured on {machine['cores']} cores of {machine['cpu']}"
+
+
+def circumstances(godwits: dict[str, pathlib.Path]) -> str:
+    versions = [f"*{name}* is {version_of(program)}" for name, program in godwits.items()]
+    return f"{measured_on()}; {', and '.join(versions)}."
 
 
 def main(suite: Suite) -> int:
@@ -184,13 +204,15 @@ def main(suite: Suite) -> int:
         try:
             if raise_descriptor_limit() < OPEN_FILES:
                 raise programs.Missing(f"it needs {OPEN_FILES} open files")
-            if arguments.write and suite.mark not in suite.page.read_text():
-                raise programs.Missing(f"{suite.page} has no line {suite.mark}")
+            for file in (suite.page, suite.record):
+                if arguments.write and suite.mark not in file.read_text():
+                    raise programs.Missing(f"{file} has no line {suite.mark}")
             for one in comparisons:
                 one.kind.prepare()
             programs.find_own("godwit_load", None)
             godwits = copy_programs(arguments, pathlib.Path(folder), suite.release)
             about = circumstances(godwits)
+            about_page = f"{measured_on()}, with {version_of(godwits[THIS])}." if arguments.write else ""
         except (programs.Missing, unittest.SkipTest, OSError, subprocess.SubprocessError) as error:
             print(f"{suite.name}: {error}", file=sys.stderr)
             return 2
@@ -203,7 +225,7 @@ def main(suite: Suite) -> int:
         lines.append(f"*{THIS}* has {', '.join(arguments.settings)}.")
     print("", *lines, *session.failures, sep="\n")
     if arguments.write and not session.failures:
-        suite.page.write_text(replaced(suite.page.read_text(), suite.mark, lines))
+        suite.write(session.results, about_page, about)
     return 1 if session.failures else 0
 
 

@@ -56,7 +56,7 @@ def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="./dev bench groups", description=__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--godwit", metavar="PROGRAM", default=programs.RELEASE / "godwit")
-    parser.add_argument("--released", metavar="PROGRAM", help="what it is compared with; else the last release")
+    parser.add_argument("--released", metavar="PROGRAM", help="what it is compared with; else 0.2.0")
     parser.add_argument("--only", choices=(THIS, RELEASED), help="measure one of the two programs")
     parser.add_argument("--loads", type=lambda text: text.split(","), default=list(LOADS), metavar="A,B")
     parser.add_argument("--rounds", type=int, choices=range(1, 21), default=3, metavar="N", help="of every load (3)")

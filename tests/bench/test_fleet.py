@@ -1,7 +1,11 @@
 """Tests the arithmetic, the table and the command line of fleet.py, and the places of written tables."""
 
 import contextlib
+import dataclasses
 import io
+import pathlib
+import re
+import tempfile
 import unittest
 
 import fleet
@@ -10,6 +14,8 @@ from bench.costs import figures, traffic
 from bench.costs.loads import LOADS
 from bench.harness import programs
 from bench.harness.measure import LoadFailed
+from bench.steady_fleet import STEADY
+from faults.marks import END
 from kit.metrics_page import NotServed
 
 METRICS = """
@@ -66,17 +72,57 @@ class RunTest(unittest.TestCase):
             with self.subTest(words), contextlib.redirect_stderr(io.StringIO()), self.assertRaises(SystemExit):
                 fleet.parse(words.split(), fleet.FLEET)
 
-    def test_the_page_describes_its_loads(self) -> None:
-        text, mark, _ = fleet.FLEET.page.read_text().partition(fleet.FLEET.mark)
-        self.assertTrue(mark)
-        self.assertEqual([name for name in fleet.parse(["--write"], fleet.FLEET).loads if f"`{name}`" not in text], [])
-
     def test_the_readme_describes_every_load(self) -> None:
         text = (programs.BENCH / "README.md").read_text()
         self.assertEqual([name for name in LOADS if f"`{name}`" not in text], [])
 
     def test_every_part_of_the_storm_has_a_place_for_its_table(self) -> None:
         self.assertEqual([part for part in storm.PARTS if storm.page_of(part) is None], [])
+
+
+def written(suite: fleet.Suite, file: pathlib.Path) -> list[dict[str, str]]:
+    """Returns the rows of the suite's table in a file, with their cells by the heads of the columns."""
+    lines = file.read_text().partition(suite.mark)[2].partition(END)[0].splitlines()
+    head, _, *rows = ([cell.strip(" `") for cell in line.split("|")[1:-1]] for line in lines if line.startswith("|"))
+    return [dict(zip(head, row, strict=True)) for row in rows]
+
+
+class WrittenTablesTest(unittest.TestCase):
+    def test_users_get_godwit_beside_its_peers_and_the_record_gets_the_rest(self) -> None:
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        suite = dataclasses.replace(STEADY, page=folder / "page.md", record=folder / "record.md",
+                                    loads_of_page=["a"], loads_of_record=["a", "b"])
+        for file in (suite.page, suite.record):
+            file.write_text(f"{suite.mark}\nold\n{END}\n")
+        ours = [{"cpu_us": us, "syncs": 3, "elections": count} for us, count in ((50.0, 0), (60, 2), (90, 0))]
+        suite.write({"a": {"released": [{"cpu_us": 120}], "this": ours, "floor": [{"cpu_us": 6}], "Peer 1": [{"cpu_us": 7}]},
+                     "b": {"this": ours}}, "About the page.", "About the record.")
+        self.assertEqual([(row["Load"], row["Broker"], row["CPU µs"], row["Also"]) for row in written(suite, suite.page)],
+                         [("a", "Godwit", "60", "elections: 2"), ("a", "Peer 1", "7", "")])
+        self.assertNotRegex(suite.page.read_text(), "release|Syncs|record|old")
+        self.assertEqual([(row["Load"], row["Program"], row["Share of the release"]) for row in written(suite, suite.record)],
+                         [("a", "released", ""), ("a", "this", "0.50"), ("a", "floor", "0.05"), ("b", "this", "")])
+
+    def test_each_page_describes_its_loads(self) -> None:
+        for suite in (fleet.FLEET, STEADY):
+            text = suite.page.read_text().partition(suite.mark)[0]
+            self.assertEqual([name for name in suite.loads_of_page if f"`{name}`" not in text], [])
+
+    def test_each_page_and_the_record_are_of_the_same_runs(self) -> None:
+        for suite in (fleet.FLEET, STEADY):
+            recorded = {row["Load"]: row for row in written(suite, suite.record) if row["Program"] == figures.THIS}
+            shown = {row["Load"]: row for row in written(suite, suite.page) if row["Broker"] == "Godwit"}
+            self.assertEqual((list(recorded), list(shown)), (fleet.parse(["--write"], suite).loads, list(suite.loads_of_page)))
+            for load, row in shown.items():
+                for head in row.keys() - {"Broker", "Also"}:
+                    self.assertEqual(row[head], recorded[load][head], (load, head))
+
+    def test_the_readme_lists_every_command_that_a_page_of_figures_gives(self) -> None:
+        listed = (programs.BENCH / "README.md").read_text().partition("## Renewing the figures")[2].partition("\n## ")[0]
+        commands = [command for page in fleet.DOCS.glob("*.md") if page.name != "building.md"
+                    for command in re.findall(r"(?m)^    (.*\./dev (?:bench|python tests/bench/).*)", page.read_text())]
+        self.assertGreater(len(commands), 20)
+        self.assertEqual([command for command in commands if f"`{command}" not in listed], [])
 
 
 if __name__ == "__main__":

@@ -106,7 +106,7 @@ class SizingTest(unittest.TestCase):
     def test_the_formulas_predict_the_measured_cores(self) -> None:
         sizing = {row[0]: row[1:] for row in rows_of(fleet.DOCS / "operations" / "sizing.md")}
         head, *table = [row for row in rows_of(STEADY.page) if len(row) > 2]
-        measured = {row[0]: float(row[head.index("Cores of a node")]) for row in table if row[1] == THIS}
+        measured = {row[0]: float(row[head.index("Cores of a node")]) for row in table if row[1] == "Godwit"}
         loads = [name for name in STEADY.loads if name in sizing]
         self.assertGreaterEqual(len(loads), 3)
         for name in loads:

@@ -1,7 +1,7 @@
-"""Turns counters into figures, and the figures of all rounds into the table."""
+"""Turns counters into figures, and the figures of all rounds into tables."""
 
 import statistics
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 
 from faults.marks import line
 from kit.metrics_page import LABEL, SAMPLE, sum_of
@@ -18,6 +18,8 @@ COLUMNS = {"entries": "Entries", "batches": "Batches", "syncs": "Syncs", "raft_b
 STEADY_COLUMNS = {"cores": "Cores of a node", "entries": "Entries", "batches": "Batches", "syncs": "Syncs",
                   "rate": "A second", "answer_ms": "PUBACK p50, ms", "answer_p99_ms": "PUBACK p99, ms",
                   "delivery_ms": "Delivery p50, ms", "uneven_percent": "Uneven, %"}
+# The manual leaves these out, because they say how a message is stored and not what a user gets.
+INTERNAL = ("entries", "batches", "syncs", "raft_bytes", "stored_bytes", "uneven_percent")
 # A median would hide these if they happen in a single round.
 MISHAPS = ("elections", "dropped", "unsent")
 REMARKS = {"written_mib": "a node writes {} MiB", "between_mb": "{} MB between nodes",
@@ -108,3 +110,19 @@ def table(results: Mapping[str, Rounds], columns: Mapping[str, str] = COLUMNS) -
         lines += [row(f"`{load}`", program, summary(rounds), columns, None if program == RELEASED else released)
                   for program, rounds in programs.items() if rounds]
     return lines
+
+
+def table_of_manual(results: Mapping[str, Rounds], columns: Mapping[str, str]) -> list[str]:
+    """Returns a row for each load and broker, in which this version is called Godwit."""
+    shown = {"cpu_us": "CPU µs"} | {name: title for name, title in columns.items() if name not in INTERNAL}
+    lines = [line(["Load", "Broker", *shown.values(), "Also"]), line(["---", "---", *["---:"] * len(shown), "---"])]
+    for load, programs in results.items():
+        for program, rounds in programs.items():
+            figures = {name: value for name, value in summary(rounds).items() if not name.startswith(STREAM)}
+            lines.append(line([f"`{load}`", "Godwit" if program == THIS else program,
+                               *(number(figures.get(name)) for name in shown), _remarks(figures)]))
+    return lines
+
+
+def only(results: Mapping[str, Rounds], loads: Sequence[str], programs: Collection[str]) -> dict[str, Rounds]:
+    return {load: {name: rounds for name, rounds in results[load].items() if name in programs} for load in loads}
