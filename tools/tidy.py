@@ -13,6 +13,7 @@ from collections.abc import Iterator
 
 import check_layers
 import class_sizes
+import headline_figures
 import manual_words
 import markdown_links
 
@@ -298,6 +299,7 @@ def check_tree(top):
     problems += check_rules(texts)
     problems += check_rooms(texts)
     problems += markdown_links.check(top, texts)
+    problems += headline_figures.check(texts)
     return len(texts), problems, warnings
 
 
