@@ -37,9 +37,9 @@ class Headline:
 HEADLINES = (
     Headline("Three nodes store 1,000 messages a second from 900 devices", "busy cores of a node", "",
              "docs/steady-fleet.md", "", "`telemetry-1000`", "Cores of a node"),
-    Headline("Three nodes store one message at a time", "median time to its PUBACK", " ms",
+    Headline("Three nodes store one message at a time", "median time to its PUBACK", "&nbsp;ms",
              "docs/steady-fleet.md", "", "`waiting`", "PUBACK p50, ms"),
-    Headline("One node serves 200 busy pairs of clients at QoS 0", "CPU time a message", " µs",
+    Headline("One node serves 200 busy pairs of clients at QoS 0", "CPU time a message", "&nbsp;µs",
              "docs/performance.md", "#one-node", "200 pairs, QoS 0, 64 B, 10 in flight each"),
 )
 
@@ -61,7 +61,7 @@ def row_of(headline: Headline, text: str) -> str:
     if not by_broker.get(GODWIT) or not peers:
         raise NotMeasured(f'{headline.page} has no row "{headline.row}" with figures of Godwit and a peer')
     return (f"| {headline.setting}: [{headline.measure}]({headline.page}{headline.anchor}) "
-            f"| {by_broker[GODWIT]}{headline.unit} | {'; '.join(peers)} |")
+            f"| {by_broker[GODWIT]}{headline.unit} | {'<br>'.join(peers)} |")
 
 
 def renewed(texts: Mapping[str, str]) -> str:

@@ -41,12 +41,12 @@ class HeadlineFigures(PlantedTree):
 
     def test_quotes_godwit_and_every_peer(self):
         rows = [list(row.values())[1:] for row in headline_figures.rows_of(self.pages["README.md"])]
-        self.assertEqual(rows, [["0.1", "Other 4.2: 0.6"], ["1.2 ms", "Other 4.2: 1.9 ms"],
-                                ["1.8 µs", "Other 2.0.1: 25 µs; Third 2.9: 1.6 µs"]])
+        self.assertEqual(rows, [["0.1", "Other 4.2: 0.6"], ["1.2&nbsp;ms", "Other 4.2: 1.9&nbsp;ms"],
+                                ["1.8&nbsp;µs", "Other 2.0.1: 25&nbsp;µs<br>Third 2.9: 1.6&nbsp;µs"]])
         self.assertEqual(self.problems(), [])
 
     def test_finds_a_figure_that_has_changed_on_either_side(self):
-        for change in (("README.md", "1.2 ms", "1.1 ms"), ("docs/steady-fleet.md", "0.6", "0.2"),
+        for change in (("README.md", "1.2", "1.1"), ("docs/steady-fleet.md", "0.6", "0.2"),
                        ("docs/steady-fleet.md", "4.2", "4.3"), ("docs/performance.md", "1.8", "2.8")):
             with self.subTest(change):
                 self.assert_found(self.problems(*change), "README.md:1:", "run tools/headline_figures.py")
