@@ -1,4 +1,4 @@
-"""Measures a message to a shared group against one to a plain subscriber, beside the last release.
+"""Measures a message to a shared group against one to a plain subscriber, beside version 0.2.0.
 
   fan-in   500 publishers with 2 in flight each; one plain subscriber, or a group of four
   paced    the same clients at 2,000 messages a second
