@@ -15,7 +15,6 @@ ALERTS = pathlib.Path(__file__).resolve().parents[2] / "deploy" / "prometheus" /
 SCRAPE_SECONDS = 1
 RANGE_SECONDS_MIN, RANGE_SECONDS_MAX = 5, 60
 ANSWER_SECONDS = 30
-RANGE = re.compile(r"\[(\d+)([mhd])\]")
 MINUTES = {"m": 1, "h": 60, "d": 24 * 60}
 
 
@@ -23,12 +22,12 @@ def rules():
     return [rule for group in yaml.safe_load(ALERTS.read_text())["groups"] for rule in group["rules"]]
 
 
-def shortened(expression):
-    """Turns each minute of a range into a second, within bounds that suit the scrape interval."""
+def shortened(expression, units="mhd"):
+    """Turns each minute of a range in these units into a second, within bounds that suit the scrape interval."""
     def seconds(found):
         return f"[{min(max(int(found[1]) * MINUTES[found[2]], RANGE_SECONDS_MIN), RANGE_SECONDS_MAX)}s]"
 
-    return RANGE.sub(seconds, expression)
+    return re.sub(rf"\[(\d+)([{units}])\]", seconds, expression)
 
 
 def hurried(rule):

@@ -90,7 +90,7 @@ class Queries(WatchedCluster):
         now = time.time()
         drawn = self.prometheus.get("query_range", query=self.filled_in(target["expr"]), start=now - 2, end=now, step=1)
         self.assertLessEqual(len(drawn["result"]), LINES_MAX, f"{name}: too many lines")
-        return bool(answer)
+        return any(value != generate.NOTHING_TO_SHOW for _, value in answer)
 
 
 if __name__ == "__main__":

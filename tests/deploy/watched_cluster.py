@@ -10,6 +10,7 @@ import time
 import unittest
 
 from connectors.targets.webhook import Webhook
+from grafana import Grafana
 from identity.tokens import JwksServer, Signer
 from kit.broker import DEADLINE_SECONDS, environment, program
 from kit.certificates import CLIENT, SERVER, Authority
@@ -73,6 +74,8 @@ class WatchedCluster(MembersTest):
 
     @classmethod
     def setUpClass(cls):
+        cls.grafana = Grafana()
+        cls.addClassCleanup(cls.grafana.stop)
         cls._ports = {name: [Ports(*reserve_ports(3)) for _ in range(NODES + 2)]  # Two are for further nodes.
                       for name in unittest.defaultTestLoader.getTestCaseNames(cls)}
         jobs = {name: [f"{HOST}:{one.http}" for one in ports] for name, ports in cls._ports.items()}
@@ -169,23 +172,26 @@ class WatchedCluster(MembersTest):
         return self.enterContext(RawClient(node.ports.mqtt))
 
     def filled_in(self, expression, node=None):
-        """Does what Grafana does with the variables, if this job and all its instances are chosen."""
+        """Does what Grafana does with the variables, if this job and all its instances are chosen.
+
+        A range of days stays as it is, because a tile has it to remember nodes that are away.
+        """
         values = {"job": self.job, "instance": f"({'|'.join(map(instance_of, self.nodes))})",
                   "node": instance_of(node or self.nodes[0]), "tenant": ".+", "__rate_interval": "1m"}
-        return shortened(re.sub(r"\$(\w+)", lambda found: values[found[1]], expression))
+        return shortened(re.sub(r"\$(\w+)", lambda found: values[found[1]], expression), units="mh")
 
     def ask(self, expression, node=None, at=""):
         return self.prometheus.ask(self.filled_in(expression, node), at)
 
+    def shown_by(self, tile, node=None, at=""):
+        """Returns the text and the color that Grafana gives to a tile now, or gave it `at` that time."""
+        answer = self.prometheus.get("query", query=self.filled_in(tile["targets"][0]["expr"], node), time=at)["result"]
+        shown = self.grafana.shows(tile, [series["value"][1] for series in answer])
+        self.assertEqual(len(shown), 1, tile["title"])
+        return shown[0]
+
     def color_of(self, tile, node=None, at=""):
-        """Returns the color that Grafana gives to a tile now, or gave it `at` that time."""
-        defaults = tile["fieldConfig"]["defaults"]
-        answer = self.ask(tile["targets"][0]["expr"], node, at)
-        self.assertLess(len(answer), 2, tile["title"])
-        if not answer:
-            return defaults["mappings"][0]["options"]["result"]["color"]
-        return [step["color"] for step in defaults["thresholds"]["steps"]
-                if step["value"] is None or step["value"] <= answer[0][1]][-1]
+        return self.shown_by(tile, node, at).color
 
     def until(self, condition, what, meanwhile=lambda: None):
         """Waits for a condition, and calls `meanwhile` after each look. Queries take work, so looks are rare."""

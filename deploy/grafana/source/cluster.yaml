@@ -4,7 +4,7 @@ help: Is every acknowledged message on a majority of the disks, and may a node f
 
 tiles:
   - title: Nodes away
-    help: Storage nodes that Prometheus does not reach. Bring them back, or run `godwit cluster remove` for one that is gone for good.
+    help: Storage nodes that Prometheus does not reach. Bring them back, or run `godwit cluster remove NODE` for one that is gone for good.
     query: >
       sum(max by (job, namespace, cluster, fingerprint) (godwit_cluster_nodes)
       - count by (job, namespace, cluster, fingerprint) (godwit_cluster_nodes unless ignoring (fingerprint) godwit_node_is_edge == 1))
@@ -27,7 +27,7 @@ tiles:
       (godwit_replicas{condition="voting"} / ignoring (condition) clamp_min(sum without (condition) (godwit_replicas), 1)))), 0.01)
     all_nodes: true
     colors: {0: orange, 3: green}
-    empty: no cluster answers
+    empty: no cluster
   - title: Links down
     help: Directions in which a running node cannot send to a storage node. `peer_unreachable` in its log says why.
     query: clamp_min(sum(godwit_cluster_nodes - 1) + (sum(godwit_node_is_edge) or vector(0)) - (sum(godwit_peers_up) or vector(0)), 0)

@@ -13,9 +13,28 @@ tiles:
     all_nodes: true
     unit: percentunit
     colors: {0: red, 0.51: orange, 1: green}
+  - title: Connectors
+    help: >-
+      The worst state of any connector or history. "No owner": its shard has no leader. "Backlog": messages wait for a target that is away or
+      five minutes behind. "Undefined": a queue fills whose connector has no definition. "Target away": nothing waits yet.
+      `godwit ctl connectors list` names the connector, and `godwit ctl dead list` shows the dead letters.
+    query: >
+      6 * group(max by (job, namespace, cluster, fingerprint, connector) (
+      godwit_connector_owned * ignoring (connector, fingerprint) group_left (fingerprint) godwit_cluster_nodes) == 0)
+      or 5 * group(godwit_connector_waiting_messages > 0 and (godwit_connector_up == 0 or godwit_connector_oldest_age_seconds > 300)
+      unless godwit_connector_paused + godwit_connector_undefined > 0)
+      or 4 * group(godwit_connector_undefined == 1)
+      or 3 * group(godwit_connector_up + godwit_connector_paused == 0)
+      or 2 * group(godwit_dead_letters_waiting > 0)
+      or max(godwit_connector_paused)
+    all_nodes: true
+    colors: {0: green, 1: orange, 5: red}
+    words: {0: running, 1: paused, 2: dead letters, 3: target away, 4: undefined, 5: backlog, 6: no owner}
+    empty: none
   - title: Connected
-    help: MQTT connections that are open now.
-    query: sum(godwit_connections)
+    help: Clients that are connected now. Connectors are not counted.
+    # Each part of a connector has one connection at its owner, unless it has no definition.
+    query: &clients clamp_min(sum(godwit_connections) - (count(godwit_connector_undefined == 0) or vector(0)), 0)
   - title: Waiting to get in
     help: Clients that wait for their handshake, their password check or their session. That is usual for a while after a power cut or a rollout.
     query: sum(godwit_network_handshakes_waiting + godwit_authentication_waiting + godwit_admission_waiting)
@@ -44,9 +63,9 @@ tiles:
 rows:
   Devices:
     - title: Clients
-      help: If absent sessions keep rising, clients do not come back. Set `limits.session_expiry_seconds_max`.
+      help: If absent sessions keep rising, clients do not come back. Set `limits.session_expiry_seconds_max`. Connectors and dead letters have sessions too.
       lines:
-        connected: sum(godwit_connections)
+        connected: *clients
         sessions: sum(godwit_sessions)
         absent: sum(godwit_shard_sessions_absent)
     - title: Connections by node
@@ -102,7 +121,7 @@ rows:
         received: sum(rate(godwit_network_received_bytes_total[$__rate_interval]))
         sent: sum(rate(godwit_network_sent_bytes_total[$__rate_interval]))
     - title: Not delivered
-      help: "`queue_full`: a client is absent or slow, and its oldest message went. `write_buffer_full`: QoS 0 for a client that does not read. `godwit ctl explain` says what happens to a given topic."
+      help: "`queue_full`: a client is absent or slow, and its oldest message went. `write_buffer_full`: QoS 0 for a client that does not read. `godwit ctl explain ID TOPIC` says what happens to a given message."
       unit: rate
       sparse: true
       lines:
@@ -156,7 +175,7 @@ rows:
 
   Queues and subscriptions:
     - title: Queued messages
-      help: Messages that wait for absent or slow clients. `godwit ctl` lists the longest queues.
+      help: Messages that wait for absent or slow clients. `godwit ctl queues list` finds the longest queues.
       lines:
         messages: sum(godwit_queue_messages)
     - title: Queued bytes

@@ -7,10 +7,10 @@ variable that narrows the metrics godwit_tenant_*. A panel has these keys:
 
     title, help   what it shows, and what to do about it
     unit          a unit of Grafana, or `rate` for events a second; by default a plain number
-    empty         what it says without data; a tile that has no such text turns red
+    empty         what it says without data; a tile says so only while a node answers, and is red otherwise
     all_nodes     it judges whole clusters, so the choice of instances does not apply
 
-    query         a tile's expression
+    query         a tile's expression; with `empty`, a value below 0 counts as no data
     colors        its color from each value on; the first one also holds below
     words         what it shows in place of certain values
 
@@ -23,6 +23,7 @@ Each metric in an expression gets the matchers for the dashboard's variables.
 
 import itertools
 import json
+import math
 import pathlib
 import re
 from collections.abc import Iterator
@@ -37,6 +38,15 @@ SOURCE = {"type": "prometheus", "uid": "${source}"}
 METRIC = re.compile(r"\b(godwit_\w+)(?:\{([^}]*)\})?")
 UNITS = {"rate": "count:/s"}
 WIDTH, TILE_HEIGHT, PLOT_HEIGHT = 24, 4, 8
+TILES_IN_A_LINE_MAX = 8
+NOTHING_TO_SHOW = -1  # The value of a tile that shows its `empty` text.
+NO_ANSWER = {"text": "no answer", "color": "red"}
+# The types of Grafana require all of these.
+TILE_OPTIONS = {"colorMode": "value", "graphMode": "none", "justifyMode": "auto", "orientation": "auto",
+                "percentChangeColorMode": "standard", "showPercentChange": False, "textMode": "value",
+                "wideLayout": True, "reduceOptions": {"calcs": ["lastNotNull"]}}
+LINK_TO_DASHBOARDS = {"title": "Godwit", "type": "dashboards", "tags": ["godwit"], "asDropdown": False, "icon": "dashboard",
+                      "includeVars": True, "keepTime": True, "targetBlank": False, "tooltip": ""}
 LINK_TO_NODE = {
     "title": "Show this node",
     "url": "/d/godwit-node?var-node=${__field.labels.instance}"
@@ -61,18 +71,22 @@ def narrowed(expression: str, matchers: str) -> str:
 def tile(panel: Json, matchers: str) -> Json:
     steps = [{"value": value, "color": color} for value, color in panel.get("colors", {0: "text"}).items()]
     steps[0]["value"] = None
-    empty = {"text": panel.get("empty", "no answer"), "color": "text" if "empty" in panel else "red"}
-    mappings = [{"type": "special", "options": {"match": "null+nan", "result": empty}}]
-    if "words" in panel:
-        mappings.append({"type": "value",
-                         "options": {str(value): {"text": word} for value, word in panel["words"].items()}})
+    query = panel["query"].strip()
+    words = {str(value): {"text": word} for value, word in panel.get("words", {}).items()}
+    if "empty" in panel:
+        # That there is nothing to show is a statement too, which takes a node that answers.
+        query = f"({query}) >= 0 or on () {NOTHING_TO_SHOW} * group(godwit_build_info)"
+        words[str(NOTHING_TO_SHOW)] = {"text": panel["empty"], "color": "text"}
+    mappings = [{"type": "special", "options": {"match": "null+nan", "result": NO_ANSWER}}]
+    if words:
+        mappings.append({"type": "value", "options": words})
     return {
         "type": "stat",
         # An instant query has no value for a node that is gone, where a range would have its last one.
-        "targets": [{"refId": "A", "expr": narrowed(panel["query"], matchers), "instant": True, "range": False}],
-        "fieldConfig": {"defaults": {"noValue": empty["text"], "mappings": mappings, "color": {"mode": "thresholds"},
+        "targets": [{"refId": "A", "expr": narrowed(query, matchers), "instant": True, "range": False}],
+        "fieldConfig": {"defaults": {"noValue": NO_ANSWER["text"], "mappings": mappings, "color": {"mode": "thresholds"},
                                      "thresholds": {"mode": "absolute", "steps": steps}}, "overrides": []},
-        "options": {"colorMode": "value", "graphMode": "none", "reduceOptions": {"calcs": ["lastNotNull"]}},
+        "options": TILE_OPTIONS,
     }
 
 
@@ -102,25 +116,26 @@ def plot(panel: Json, matchers: str) -> Json:
 
 
 def panels_of(board: Json) -> Iterator[Json]:
-    """Lays out the tiles side by side, and the plots in lines of three, or of two where that is even."""
+    """Lays out the tiles in even lines, and the plots in lines of three, or of two where that is even."""
     top = 0
     for title, panels in {"Is it well?": board["tiles"], **board["rows"]}.items():
         yield {"title": title, "type": "row", "collapsed": False, "panels": [],
                "gridPos": {"x": 0, "y": top, "w": WIDTH, "h": 1}}
         top += 1
         if panels is board["tiles"]:
-            draw, height, columns = tile, TILE_HEIGHT, len(panels)
+            lines = math.ceil(len(panels) / TILES_IN_A_LINE_MAX)
+            draw, height, columns = tile, TILE_HEIGHT, math.ceil(len(panels) / lines)
         else:
             draw, height, columns = plot, PLOT_HEIGHT, 2 if len(panels) in (2, 4) else 3
         for first in range(0, len(panels), columns):
             line = panels[first:first + columns]
-            width = WIDTH // len(line)
-            for column, panel in enumerate(line):
+            edges = [WIDTH * column // len(line) for column in range(len(line) + 1)]
+            for (left, right), panel in zip(itertools.pairwise(edges), line):
                 drawn = draw(panel, matchers_of(board, panel))
                 unit = panel.get("unit", "short")
                 drawn["fieldConfig"]["defaults"]["unit"] = UNITS.get(unit, unit)
                 yield {"title": panel["title"], "description": panel["help"], **drawn, "datasource": SOURCE,
-                       "gridPos": {"x": column * width, "y": top, "w": width, "h": height}}
+                       "gridPos": {"x": left, "y": top, "w": right - left, "h": height}}
             top += height
 
 
@@ -153,8 +168,7 @@ def dashboard(board: Json) -> str:
         "uid": board["uid"], "title": board["title"], "description": board["help"], "tags": ["godwit", "mqtt"],
         "schemaVersion": 39, "version": 1, "refresh": "30s", "time": {"from": "now-1h", "to": "now"},
         "graphTooltip": 1,  # All plots share the crosshair.
-        "links": [{"title": "Godwit", "type": "dashboards", "tags": ["godwit"], "asDropdown": False,
-                   "includeVars": True, "keepTime": True}],
+        "links": [LINK_TO_DASHBOARDS],
         "templating": {"list": variables_of(board)},
     }
     ids = itertools.count(1)

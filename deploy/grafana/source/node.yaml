@@ -14,8 +14,8 @@ tiles:
     query: time() - godwit_process_start_time_seconds
     unit: s
   - title: Connected
-    help: MQTT connections that are open on this node.
-    query: godwit_connections
+    help: Clients that are connected to this node. Connectors are not counted.
+    query: clamp_min(sum(godwit_connections) - (count(godwit_connector_undefined == 0) or vector(0)), 0)
   - title: Busiest thread
     help: The share of the last five minutes in which the busiest thread ran or waited for a core. Near 100 %, see "Threads" below.
     query: max(rate(godwit_io_busy_seconds_total[5m]) or (rate(godwit_thread_cpu_seconds_total{thread!="rocksdb"}[5m]) + rate(godwit_thread_waiting_seconds_total[5m])))
@@ -37,8 +37,9 @@ tiles:
     words: {0: in order, 1: refused}
   - title: Certificate lasts
     help: The time until the first certificate of a listener or of the cluster expires. Put new files in the place of the old ones.
-    query: (godwit_tls_certificate_expiry_timestamp_seconds > 0) - time()
+    query: clamp_min((godwit_tls_certificate_expiry_timestamp_seconds > 0) - time(), 0)
     unit: s
+    words: {0: expired}
     colors: {0: red, 1209600: orange, 2592000: green}
     empty: none
 
@@ -157,7 +158,7 @@ rows:
         full sockets: rate(godwit_network_short_sends_total[$__rate_interval])
         cut off: rate(godwit_network_cut_off_total[$__rate_interval])
     - title: Denied by the rules
-      help: A client is wrongly configured, or probes. `godwit ctl explain` names the rule.
+      help: A client is wrongly configured, or probes. `godwit ctl explain ID TOPIC` names the rule.
       unit: rate
       sparse: true
       lines:

@@ -4,12 +4,14 @@ help: Do the disks have room, and do they keep up?
 
 tiles:
   - title: Full disks
-    help: Nodes that refuse publishes at QoS 1 and 2 because less than the reserve is free. Make room, or give them larger disks.
-    query: sum(godwit_store_space_low)
+    help: Nodes that refuse publishes at QoS 1 and 2 because less than the reserve is free. Make room, or give them larger disks. A node that has ended counts for a day, because a full disk may be the cause.
+    query: sum(godwit_store_space_low or last_over_time(godwit_store_space_low[1d]) and up{job=~"$job"} == 0)
     colors: {0: green, 1: red}
   - title: Least room
-    help: The free space above the reserve, on the node that has least. Every node stores everything, so another node adds none.
-    query: min(clamp_min(godwit_store_free_bytes - godwit_store_reserve_bytes, 0))
+    help: The free space above the reserve, on the node that has least; one that has ended counts for a day. A further node takes shards from the others only in a cluster that keeps three or five copies of each.
+    query: >
+      clamp_min(min(godwit_store_free_bytes - godwit_store_reserve_bytes
+      or last_over_time(godwit_store_free_bytes[1d]) - last_over_time(godwit_store_reserve_bytes[1d]) and up{job=~"$job"} == 0), 0)
     unit: bytes
   - title: Room lasts
     help: The time until the first disk reaches its reserve, if it goes on filling as in the last hour. Compaction frees space in steps, so this is rough.
@@ -32,10 +34,13 @@ tiles:
     query: round(sum(increase(godwit_store_slowdowns_total[1h]) + increase(godwit_store_stops_total[1h])))
     colors: {0: green, 1: orange}
   - title: Age of the backup
-    help: The time since `godwit backup` last succeeded, for the cluster whose backup is oldest. A cluster without one in the last week is not counted.
+    help: The time since a node last handed over a backup, for the cluster whose backup is oldest. A cluster is not counted if it has made none in the last week, or has not answered for a day.
+    # The node that made the backup may be away, or have another address by now.
     query: >
-      time() - min(max by (job, namespace, cluster, fingerprint) (0 * godwit_cluster_nodes + ignoring (fingerprint) group_left ()
-      max_over_time(godwit_backup_last_made_timestamp_seconds[7d])) > 0)
+      clamp_min(time() - min(max by (job, namespace, cluster, fingerprint) (
+      0 * max_over_time(godwit_cluster_nodes[7d]) + ignoring (fingerprint) group_left ()
+      max_over_time(godwit_backup_last_made_timestamp_seconds[7d])) > 0
+      and on (job, namespace, cluster, fingerprint) last_over_time(godwit_cluster_nodes[1d])), 0)
     all_nodes: true
     unit: s
     empty: none in a week
