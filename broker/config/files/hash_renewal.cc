@@ -114,7 +114,7 @@ void RenewingHasher::give_up(std::string_view why) const {
             {{"problem", why},
              {"detail",
               "users go on logging in with Mosquitto's hashes, which are quick to crack; "
-              "`godwit passwd` replaces one"}});
+              "`godwit passwd FILE USER` replaces one"}});
 }
 
 }  // namespace godwit::config
