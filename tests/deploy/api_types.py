@@ -3,7 +3,6 @@
 Each object becomes a literal of TypeScript, because `tsc` refuses unknown fields in a literal.
 """
 
-import filecmp
 import json
 import pathlib
 import shutil
@@ -11,27 +10,19 @@ import subprocess
 import tempfile
 import unittest
 
-from kit.folder_lock import locked
+import npm_packages
 from source_tree import TOP
 
 SOURCE = pathlib.Path(__file__).resolve().parent / "schemas"
 INSTALLED = TOP / "build" / "schemas"
-LOCK = "package-lock.json"
 PACKAGES = {"cert-manager.io/v1": "@kubernetes-models/cert-manager",
             "monitoring.coreos.com/v1": "@kubernetes-models/prometheus-operator"}
 
 
 def install():
-    for name in ("npm", "tsc"):
-        if not shutil.which(name):
-            raise unittest.SkipTest(f"there is no {name}")
-    stamp = INSTALLED / "installed.json"
-    with locked(INSTALLED):
-        if not (stamp.exists() and filecmp.cmp(SOURCE / LOCK, stamp)):
-            shutil.copytree(SOURCE, INSTALLED, dirs_exist_ok=True)
-            subprocess.run(["npm", "ci", "--no-audit", "--no-fund", "--loglevel=error"], cwd=INSTALLED,
-                           stdout=subprocess.DEVNULL, check=True)
-            shutil.copy(SOURCE / LOCK, stamp)
+    if not shutil.which("tsc"):
+        raise unittest.SkipTest("there is no tsc")
+    npm_packages.install(SOURCE, INSTALLED)
 
 
 def literal(number: int, document: dict) -> str:
