@@ -127,10 +127,13 @@ class Taped:
 
 
 class Links(Relay):
-    """The links of a cluster whose nodes listen at `cluster_bind` and are reached at `cluster`."""
+    """The links of a cluster whose nodes listen at `cluster_bind` and are reached at `cluster`.
+
+    The connections to a node without `cluster_bind` pass no relay, and suffer no fault.
+    """
 
     def __init__(self, nodes: list, seed: int):
-        super().__init__({node.ports.cluster: node.ports.cluster_bind for node in nodes})
+        super().__init__({node.ports.cluster: node.ports.cluster_bind for node in nodes if node.ports.cluster_bind})
         self._nodes = nodes
         self._chance = random.Random(seed)
         self._ways = {(a.number, b.number): Way(self._chance) for a in nodes for b in nodes}

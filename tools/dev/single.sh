@@ -105,3 +105,14 @@ verb_check-cluster() {
   configure_and_compile release godwit godwit_checker godwit_load failing_calls wall_clock
   step "check-cluster $*" "$CHECKER_HINT" check_cluster "$@"
 }
+
+# With --godwit, the caller has the program already.
+verb_soak() {
+  STEPS=4
+  [[ " $*" != *" --godwit"* ]] || STEPS=2
+  step "packages" "$PACKAGES_HINT" packages build run test
+  [ "$STEPS" -eq 2 ] || configure_and_compile release godwit
+  # The soak replaces this shell, so that a signal reaches it and it judges what it has.
+  say "[$STEPS/$STEPS] soak $*"
+  exec "$PYTHON" tests/soak/run.py "$@"
+}
