@@ -10,6 +10,7 @@ from kit.nodes import LocalCluster, Ports
 from kit.reserved_ports import HOST, reserve_ports
 
 STORAGE_NODES = 5
+SHARDS = 5  # Under this light load, the logs of 64 shards would still be filling at the end.
 # A starved machine is no fault of the broker, so only a wait of this length fails the run.
 PATIENCE_SECONDS = 300
 # Whatever is kept for a time is kept for at most this long, so it is level within the first quarter.
@@ -20,14 +21,13 @@ TENANTS = ("acme", "globex")  # Each has the clients of the listener with its na
 
 def shared_tables(hook_url):
     return "".join([
-        # Under this light load, the logs of 64 shards and a cache of 64 MiB would still be filling at the end.
-        table("storage", shards=10, ballast_bytes=0, memory_bytes="8 MiB"),
+        table("storage", shards=SHARDS, ballast_bytes=0, memory_bytes="16 MiB"),
         table("delayed", messages_max=100_000),
         table("amqp", session_expiry_seconds=KEEP_SECONDS),
         table("[connector]", name="hook", kind="webhook", url=hook_url, out=["soak/connector"], batch_messages_max=100,
               pause_seconds_max=2),
-        table("[connector]", name="timed", kind="history", out=["soak/history/#"], keep_seconds=KEEP_SECONDS, parts=4),
-        table("[connector]", name="counted", kind="history", out=["devices/#"], queue_messages_max=2000, parts=4),
+        table("[connector]", name="timed", kind="history", out=["soak/history/#"], keep_seconds=KEEP_SECONDS, parts=SHARDS),
+        table("[connector]", name="counted", kind="history", out=["devices/#"], queue_messages_max=2000, parts=SHARDS),
         *(table("[tenant]", name=name, listener=name, connections_max=1000, sessions_max=10_000) for name in TENANTS),
     ])
 

@@ -11,6 +11,7 @@ from kit import tls_client, websocket_client
 from kit.raw_client import RawClient
 
 RETRY_SECONDS = 0.5
+WAVE_SECONDS = 2  # Writers send in waves. What comes together costs the nodes less.
 # Clients move on after this time. Otherwise they would all gather at the node that is never struck.
 STAY_SECONDS = (20, 40)
 

@@ -7,10 +7,11 @@ from connectors.targets.webhook import Webhook
 from kit import coap
 from kit.amqp import AmqpClient
 from kit.http_door import DoorClient, payload_of, payloads_of
+from soak.drivers import WAVE_SECONDS
 from soak.mqtt_paths import LOOK_SECONDS
 
 HISTORY_POLL_SECONDS = 10
-AMQP_A_SECOND = 5
+AMQP_A_WAVE = 10
 
 
 class Target(Webhook):
@@ -35,7 +36,7 @@ class Cursor:
 
 def write_http(path, driver):
     with DoorClient(driver.port("http")) as client:
-        for _ in driver.stay(pace_seconds=1):
+        for _ in driver.stay(WAVE_SECONDS):
             number = path.begin()
             client.publish(path.topic, path.payload(number))
             path.acknowledge(number)
@@ -43,7 +44,7 @@ def write_http(path, driver):
 
 def read_http(cursor, driver):
     with DoorClient(driver.port("http")) as client:
-        for _ in driver.stay(pace_seconds=LOOK_SECONDS):
+        for _ in driver.stay(WAVE_SECONDS):
             batch = client.fetch("reader", cursor.path.topic, ack=cursor.at, max=256, wait=1)
             driver.is_subscribed = True
             for payload in payloads_of(batch):
@@ -53,7 +54,7 @@ def read_http(cursor, driver):
 
 def write_coap(path, driver):
     with coap.Device(driver.port("coap")) as device:
-        for _ in driver.stay(pace_seconds=1):
+        for _ in driver.stay(WAVE_SECONDS):
             number = path.begin()
             device.request(coap.POST, f"/ps/{path.topic}", path.payload(number)).expect("2.04")
             path.acknowledge(number)
@@ -68,14 +69,14 @@ def read_coap(cursor, driver):
             if cursor.at:
                 cursor.path.arrive(answer.payload)
             else:
-                driver.rest(LOOK_SECONDS)
+                driver.rest(WAVE_SECONDS)
 
 
 def write_amqp(path, driver):
     with AmqpClient(driver.port("amqp"), container=driver.load.new_id()) as client:
         sender = client.sender(path.topic)
-        for _ in driver.stay(pace_seconds=1):
-            numbers = [path.begin() for _ in range(AMQP_A_SECOND)]
+        for _ in driver.stay(WAVE_SECONDS):
+            numbers = [path.begin() for _ in range(AMQP_A_WAVE)]
             for number, delivery in [(number, sender.start(path.payload(number))) for number in numbers]:
                 if sender.outcome(delivery) == "accepted":
                     path.acknowledge(number)

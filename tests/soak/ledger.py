@@ -6,7 +6,7 @@ import threading
 from kit.seeds import noise
 
 ACKNOWLEDGED, ARRIVED = 1, 2
-PADDING_BYTES = 24
+PADDING_BYTES = 450  # Written in hexadecimal, it still fits into one datagram of CoAP.
 
 
 @dataclasses.dataclass(frozen=True)

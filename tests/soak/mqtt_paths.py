@@ -7,14 +7,13 @@ import time
 from kit import mqtt_packets as mqtt
 from kit.broker import DEADLINE_SECONDS
 from soak.cluster import KEEP_SECONDS
-from soak.drivers import check, lasting, leave
+from soak.drivers import WAVE_SECONDS, check, lasting, leave
 
 READER_EXPIRY_SECONDS = 86_400
 LOOK_SECONDS = 2
 # What is stored is read this much later, so that faults fall between the write and the read.
 LATER_SECONDS = 15
 LEFT_EXPIRY_SECONDS = 5
-SINGLE_SECONDS = 2  # The pace of the paths that need a new client for each message.
 
 
 def publish_all(driver, client, path, messages, qos=1, **settings):
@@ -38,8 +37,8 @@ def write(path, rate, listener, qos, topic, driver):
     """`topic` may have a place for the number of the message."""
     with driver.open(listener) as client:
         check(client.connect(driver.load.new_id()).reason)
-        for _ in driver.stay(pace_seconds=1):
-            numbers = [path.begin() for _ in range(rate)]
+        for _ in driver.stay(WAVE_SECONDS):
+            numbers = [path.begin() for _ in range(rate * WAVE_SECONDS)]
             publish_all(driver, client, path, {number: topic.format(number) for number in numbers}, qos)
         leave(client)
 
@@ -80,7 +79,7 @@ def read(path, listener, qos, topic_filter, driver):
 
 def die(path, driver):
     """The CONNACK of a persistent session acknowledges its will."""
-    driver.rest(SINGLE_SECONDS)
+    driver.rest(WAVE_SECONDS)
     number = path.begin()
     with driver.open() as client:
         will = mqtt.Will(path.topic, path.payload(number), qos=1)
@@ -104,7 +103,7 @@ class Stored:
 
     def read(self, driver):
         driver.is_subscribed = True
-        driver.rest(SINGLE_SECONDS)
+        driver.rest(WAVE_SECONDS)
         while self._waiting and self._waiting[0][0] < time.monotonic():
             number = self._waiting[0][1]
             self.fetch(driver, number)
@@ -119,7 +118,7 @@ class Retained(Stored):
     def write(self, driver):
         with driver.open() as client:
             check(client.connect(driver.load.new_id()).reason)
-            for _ in driver.stay(SINGLE_SECONDS):
+            for _ in driver.stay(WAVE_SECONDS):
                 number = self.path.begin()
                 # A value without an answer may be stored all the same. Its expiry removes it.
                 publish_all(driver, client, self.path, {number: self.topic_of(number)}, retain=True,
@@ -143,7 +142,7 @@ class Absent(Stored):
     """Each message waits in a new session, whose client comes back for it and then lets it expire."""
 
     def write(self, driver):
-        driver.rest(SINGLE_SECONDS)
+        driver.rest(WAVE_SECONDS)
         number = self.path.begin()
         with driver.open() as client:
             check(client.connect(f"absent-{number}", **lasting(KEEP_SECONDS)).reason)

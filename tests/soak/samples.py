@@ -15,7 +15,7 @@ from kit.amqp import child_of
 from kit.metrics_page import SAMPLE
 
 SAMPLE_SECONDS = 5
-PHASE_SECONDS = 0.6  # Drivers act at full seconds, and samples are taken between.
+PHASE_SECONDS = 0.9  # Drivers act at full seconds, and samples are taken between.
 KINDS = re.compile(r"^# TYPE (\w+) (?:gauge|counter)$", re.MULTILINE)
 OF_THE_KERNEL = ("memory", "anonymous_memory", "amqp_memory", "disk", "files", "threads")
 

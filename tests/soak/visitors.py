@@ -7,13 +7,14 @@ from kit import coap
 from kit import mqtt_packets as mqtt
 from kit.amqp import AmqpClient
 from kit.http_door import DoorClient
-from soak.drivers import Refused, check, lasting, leave
+from soak.drivers import WAVE_SECONDS, Refused, check, lasting, leave
 
-# In each wave, one client comes by each entry. Clients that come together cost the nodes less.
+# In each wave, one client comes by each entry.
 LISTENERS = ["tcp"] * 48 + ["globex"] * 8 + ["ws"] * 3 + ["tls"]
-WAVE_SECONDS = 2
+# The write-ahead log is a sawtooth of 64 MiB. With fewer bytes, one tooth would last longer than a quarter.
+PAYLOAD_BYTES = 6000
 EXPIRY_SECONDS = 20
-GATEWAY_SECONDS = 5
+GATEWAY_SECONDS = 3 * WAVE_SECONDS
 OPERATOR_SECONDS = 10
 LISTS = ("clients list", "sessions list", "queues list", "subscriptions list", "groups list", "retained list",
          "tenants list", "connectors list", "histories list", "delayed list", "nodes", "alarms", "shards")
@@ -36,7 +37,7 @@ def come_and_go(path, driver):
             check(*client.expect(mqtt.SUBACK).reasons)
             # A client that orders something from itself leaves without acknowledging it.
             topic = f"orders/{name}/lamp" if chance.random() < 0.2 else f"devices/{name}/state"
-            client.send_publish(topic, name.encode(), qos=1, retain=chance.random() < 0.2,
+            client.send_publish(topic, chance.randbytes(PAYLOAD_BYTES), qos=1, retain=chance.random() < 0.2,
                                 properties={"message_expiry_interval": EXPIRY_SECONDS})
         for client in clients.values():
             check(client.expect_past_messages(mqtt.PUBACK).reason)
