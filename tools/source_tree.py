@@ -17,8 +17,16 @@ def is_checkout() -> bool:
     return (TOP / ".git").exists()
 
 
-def git(*words: str) -> str:
-    return subprocess.check_output(["git", *words], cwd=TOP, text=True).rstrip("\n")
+def git(*words: str, top: pathlib.Path = TOP, stderr: int | None = None) -> str:
+    return subprocess.check_output(["git", *words], cwd=top, stderr=stderr, text=True).rstrip("\n")
+
+
+def try_git(top: pathlib.Path, *words: str) -> str | None:
+    """Returns None if git fails, as it does outside a checkout."""
+    try:
+        return git(*words, top=top, stderr=subprocess.DEVNULL)
+    except subprocess.CalledProcessError:
+        return None
 
 
 def stamp() -> tuple[str, int]:

@@ -2,9 +2,9 @@
 
 import os
 import pathlib
-import subprocess
 
 import check_layers
+from source_tree import try_git
 from testing.plan import Plan, PlanError, matches
 
 # Maps a stage to None for all of its tests, or to the test modules and sources of rooms whose tests
@@ -15,17 +15,11 @@ EVERY_PATH = "*"
 SINCE = "GODWIT_TEST_SINCE"
 
 
-def git(top: pathlib.Path, *words: str) -> str | None:
-    """Returns None if git fails."""
-    done = subprocess.run(["git", *words], cwd=top, capture_output=True, text=True, check=False)
-    return done.stdout.rstrip("\n") if done.returncode == 0 else None
-
-
 def _since(top: pathlib.Path, commit: str) -> list[str] | None:
-    changed = git(top, "diff", "--name-only", "--no-renames", "-z", commit, "--")
+    changed = try_git(top, "diff", "--name-only", "--no-renames", "-z", commit, "--")
     if changed is None:
         return None
-    new = git(top, "ls-files", "-oz", "--exclude-standard") or ""
+    new = try_git(top, "ls-files", "-oz", "--exclude-standard") or ""
     return sorted({*changed.split("\0"), *new.split("\0")} - {""})
 
 
@@ -33,7 +27,7 @@ def changed_paths(top: pathlib.Path) -> list[str]:
     """Without `--since`: what the upstream branch lacks, and if that is nothing, the last commit."""
     since = os.environ.get(SINCE)
     if not since:
-        base = git(top, "merge-base", "HEAD", "@{upstream}") or "HEAD"
+        base = try_git(top, "merge-base", "HEAD", "@{upstream}") or "HEAD"
         return _since(top, base) or _since(top, "HEAD~1") or []
     paths = _since(top, since)
     if paths is None:

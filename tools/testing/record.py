@@ -2,7 +2,7 @@
 
 import pathlib
 
-from testing.changes import git
+from source_tree import try_git
 from testing.plan import Plan
 
 FOLDER = "build/passed"
@@ -10,7 +10,7 @@ FOLDER = "build/passed"
 
 def commit_of(top: pathlib.Path) -> str | None:
     """Returns None unless the tree is exactly a commit."""
-    return git(top, "rev-parse", "HEAD") if git(top, "status", "--porcelain") == "" else None
+    return try_git(top, "rev-parse", "HEAD") if try_git(top, "status", "--porcelain") == "" else None
 
 
 def note(top: pathlib.Path, commit: str, stage: str, has_passed: bool) -> None:

@@ -3,9 +3,10 @@
 import contextlib
 import os
 import pathlib
-import subprocess
 import time
 from collections.abc import Sequence
+
+from source_tree import try_git
 
 TICKS_PER_SECOND = os.sysconf("SC_CLK_TCK")
 
@@ -138,12 +139,8 @@ def field_of(path: str, name: str) -> str:
 
 
 def commit_of(folder: pathlib.Path) -> str:
-    def git(*arguments):
-        command = ["git", "-C", str(folder), *arguments]
-        return subprocess.run(command, capture_output=True, text=True, check=False).stdout.strip()
-
-    commit = git("rev-parse", "--short", "HEAD") or "unknown"
-    return commit + (" with changes" if git("status", "--porcelain", "-uno") else "")
+    commit = try_git(folder, "rev-parse", "--short", "HEAD") or "unknown"
+    return commit + (" with changes" if try_git(folder, "status", "--porcelain", "-uno") else "")
 
 
 def machine() -> dict:
