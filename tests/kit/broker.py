@@ -12,13 +12,13 @@ import selectors
 import signal
 import subprocess
 import tempfile
-import threading
 import time
 import unittest
 import urllib.error
 import urllib.request
 
 from kit.metrics_page import sum_of
+from kit.output import Output
 from kit.threads import thread_variables
 
 TOP = pathlib.Path(__file__).resolve().parent.parent.parent
@@ -131,9 +131,7 @@ class Broker:
             self._flags += ["--http-bind", http_bind]
         if not any("--directory" in flag or "storage." in flag for flag in self._flags):
             self._flags += ["--directory", "godwit-data", "--set", "storage.ballast_bytes=0"]
-        self._lines = []
-        self._news = threading.Condition()
-        self._closed = False
+        self._output = None
         self._told_to_stop = False
         self.process = None
         self.expected_exit_code = 0
@@ -161,8 +159,7 @@ class Broker:
             text=True,
             errors="replace",
         )
-        self._reader = threading.Thread(target=self._read_log, daemon=True)
-        self._reader.start()
+        self._output = Output(self.process.stderr)
 
     def start(self, wrapper=()):
         self.launch(wrapper)
@@ -175,7 +172,7 @@ class Broker:
 
     def restart(self):
         """Starts the broker again after `join`, with the same files and an empty log."""
-        self._lines, self._closed, self._told_to_stop = [], False, False
+        self._told_to_stop = False
         return self.start()
 
     def ports_of(self, kind):
@@ -186,18 +183,8 @@ class Broker:
     def _port(event):
         return int(event["address"].rsplit(":", 1)[1])
 
-    def _read_log(self):
-        for line in self.process.stderr:
-            with self._news:
-                self._lines.append(line.rstrip("\n"))
-                self._news.notify_all()
-        with self._news:
-            self._closed = True
-            self._news.notify_all()
-
     def log(self):
-        with self._news:
-            return list(self._lines)
+        return self._output.lines() if self._output else []
 
     def events(self, name, **fields):
         """The log's events of that name with these fields."""
@@ -206,16 +193,11 @@ class Broker:
         return [event for event in found if wanted.items() <= event.items()]
 
     def wait_for_event(self, name, **fields):
-        deadline = time.monotonic() + DEADLINE_SECONDS
-        while True:
-            found = self.events(name, **fields)
-            if found:
-                return found[0]
-            with self._news:
-                if self._closed or time.monotonic() > deadline:
-                    log = "\n".join(self._lines)
-                    raise AssertionError(f"no event={name} {fields} in the log:\n{log}")
-                self._news.wait(0.1)
+        wanted = {"event": name, **fields}.items()
+        line = self._output.wait_for(lambda one: wanted <= parse_logfmt(one).items(), DEADLINE_SECONDS)
+        if line is None:
+            raise AssertionError("\n".join([f"no event={name} {fields} in the log:", *self.log()]))
+        return parse_logfmt(line)
 
     def wait_for_count(self, name, count, **fields):
         """Waits until the log has `count` such events, because log lines may arrive late."""
@@ -279,7 +261,7 @@ class Broker:
             self.process.kill()
             self.process.wait()
             code = "killed: it did not stop"
-        self._reader.join(DEADLINE_SECONDS)
+        self._output.join(DEADLINE_SECONDS)
         self.process.stderr.close()
         return code
 

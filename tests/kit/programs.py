@@ -4,10 +4,9 @@ import re
 import shutil
 import subprocess
 import sys
-import threading
-import time
 
 from kit.broker import DEADLINE_SECONDS, TOP
+from kit.output import Output
 
 EXAMPLES = TOP / "docs" / "examples"
 
@@ -42,37 +41,19 @@ class Program:
         self.process = subprocess.Popen(
             command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, **settings
         )
-        self._lines = []
-        self._news = threading.Condition()
-        self._closed = False
-        self._reader = threading.Thread(target=self._read, daemon=True)
-        self._reader.start()
-
-    def _read(self):
-        for line in self.process.stdout:
-            with self._news:
-                self._lines.append(line.rstrip("\n"))
-                self._news.notify_all()
-        with self._news:
-            self._closed = True
-            self._news.notify_all()
+        self._output = Output(self.process.stdout)
 
     def lines(self):
-        with self._news:
-            return list(self._lines)
+        return self._output.lines()
 
     def wait_for_line(self, wanted):
-        deadline = time.monotonic() + DEADLINE_SECONDS
-        with self._news:
-            while wanted not in self._lines:
-                if self._closed or time.monotonic() > deadline:
-                    raise AssertionError(f"no line {wanted!r} in {self._lines}")
-                self._news.wait(0.1)
+        if self._output.wait_for(wanted.__eq__, DEADLINE_SECONDS) is None:
+            raise AssertionError(f"no line {wanted!r} in {self.lines()}")
 
     def end(self):
         """Waits until the program ends by itself. Returns (exit code, lines)."""
         code = self.process.wait(DEADLINE_SECONDS)
-        self._reader.join(DEADLINE_SECONDS)
+        self._output.join(DEADLINE_SECONDS)
         self.process.stdout.close()
         return code, self.lines()
 

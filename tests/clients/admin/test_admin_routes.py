@@ -319,8 +319,6 @@ class OneNode(Tour, AdminOfOne):
         self.admin.call("PUT", "/bans/{kind}/{name}", kind="client", name="out")
         self.broker.process.kill()
         self.broker.join()
-        self.broker._lines.clear()
-        self.broker._closed = False
         self.broker.start()
         self.assertEqual([self.attempt(self.broker, "", user_name=user, password=password)[1].reason for user, password
                           in (("ann", b"file"), ("ann", b"stored"), ("bob", b"file"))], [0x86, 0, 0x86])
