@@ -38,7 +38,16 @@ Result<std::string> read_token(const std::string& file) {
   return token;
 }
 
+net::HttpEndpoint socket_in(const std::string& directory) {
+  return {.url = "http://localhost", .unix_socket = node::control_socket_in(directory)};
+}
+
 }  // namespace
+
+bool answers(const net::HttpEndpoint& endpoint) {
+  constexpr Duration kProbeDeadline = std::chrono::seconds(5);
+  return net::HttpClient(endpoint).send({"GET", "/livez"}, kProbeDeadline).has_value();
+}
 
 Result<net::HttpEndpoint> endpoint_of(const RemoteNode& remote) {
   const std::string_view address = remote.address;
@@ -69,10 +78,10 @@ Result<config::Config, Problems> local_config(const config::ConfigSources& sourc
   }
   config::ConfigSources lenient = sources;
   lenient.checks_combinations = false;
-  for (const auto& profile : {sources.profile, std::optional<std::string>("development")}) {
+  for (const auto& profile : {std::optional<std::string>("development"), sources.profile}) {
     lenient.profile = profile;
     if (auto found = config::load_config(lenient);
-        found && os::file_exists(node::control_socket_in(found->storage.directory))) {
+        found && answers(socket_in(found->storage.directory))) {
       return found;
     }
   }
@@ -90,8 +99,7 @@ Result<net::HttpEndpoint, Problems> socket_of(const config::ConfigSources& sourc
         Problems{Error{"an edge node has no directory, and so no socket for commands. Name its "
                        "http.bind with --http, or run this on a storage node"}});
   }
-  const std::string& own = directory.empty() ? config->storage.directory : directory;
-  return net::HttpEndpoint{.url = "http://localhost", .unix_socket = node::control_socket_in(own)};
+  return socket_in(directory.empty() ? config->storage.directory : directory);
 }
 
 Result<RunningNode, Problems> RunningNode::find(const config::ConfigSources& sources,

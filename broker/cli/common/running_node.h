@@ -48,8 +48,10 @@ class RunningNode {
 // Takes HOST:PORT, or a URL.
 [[nodiscard]] Result<net::HttpEndpoint> endpoint_of(const RemoteNode& remote);
 
+[[nodiscard]] bool answers(const net::HttpEndpoint& endpoint);
+
 // Returns the configuration of the node on this machine. One that is wrong by itself counts if a
-// node has its socket there, since that node may have been started with further flags.
+// node answers there, since that node may have been started with further flags.
 [[nodiscard]] Result<config::Config, Problems> local_config(const config::ConfigSources& sources);
 // Returns the socket of the node on this machine. Reads the configuration if no directory is given.
 [[nodiscard]] Result<net::HttpEndpoint, Problems> socket_of(const config::ConfigSources& sources,

@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "base/os/exit_code.h"
-#include "base/os/user_file.h"
 #include "broker/admin/cluster_page.h"
 #include "broker/cli/common/running_node.h"
 #include "broker/cli/common/table_text.h"
@@ -318,9 +317,8 @@ Result<net::HttpEndpoint, Problems> endpoint_for(const ClusterStatusCommand& com
   if (!address) {
     return fail(Problems{address.error()});
   }
-  if (!command.has_address && !net::HttpClient(*address).send({"GET", "/livez"}, kStatusDeadline)) {
-    if (auto socket = socket_of(command.sources, {});
-        socket && os::file_exists(socket->unix_socket)) {
+  if (!command.has_address && !answers(*address)) {
+    if (auto socket = socket_of(command.sources, {}); socket && answers(*socket)) {
       return socket;
     }
   }

@@ -118,7 +118,7 @@ class Commands(WithClients, BrokerTest):
 
     @staticmethod
     def fault_of_start(words, folder):
-        small = environment(GODWIT_STORAGE__SHARDS="1", GODWIT_STORAGE__BALLAST_BYTES="0")
+        small = environment(GODWIT_STORAGE__DIRECTORY="new-store", GODWIT_STORAGE__SHARDS="1", GODWIT_STORAGE__BALLAST_BYTES="0")
         with subprocess.Popen([program(), *words], cwd=folder, env=small, stderr=subprocess.PIPE, text=True) as node:
             line = ""
             for line in node.stderr:

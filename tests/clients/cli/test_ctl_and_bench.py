@@ -124,9 +124,12 @@ class WithoutConfiguration(BrokerTest):
                 return subprocess.run([program(), *words, *config], cwd=broker.folder, env=environment(), capture_output=True,
                                       timeout=DEADLINE_SECONDS, check=False).returncode
 
-            self.assertEqual(code_of("ctl", "nodes"), 2)
             broker.start()
             self.assertEqual([code_of("ctl", "nodes"), code_of("backup", "file")], [0, 0])
+        broker.expected_exit_code = -signal.SIGKILL
+        broker.process.kill()
+        broker.join()
+        self.assertEqual(code_of("ctl", "nodes"), 2, "the socket of a dead node counts")
 
 
 class Bench(AdminOfOne):
