@@ -7,3 +7,5 @@ foreach(library failing_calls wall_clock)
   )
   target_compile_options(${library} PRIVATE -fPIC)
 endforeach()
+# It is also loaded into the programs that start the broker, which have no sanitizer.
+target_compile_options(wall_clock PRIVATE -fno-sanitize=all)

@@ -25,6 +25,8 @@ class WallClock:
 
     def believed_by(self, programs: pathlib.Path) -> list:
         """Returns the command prefix that installs this clock. The library is in `programs`."""
+        if not (programs / self.LIBRARY).exists():  # The loader would only warn.
+            raise FileNotFoundError(f"{programs / self.LIBRARY} is not built")
         return ["env", f"LD_PRELOAD={programs / self.LIBRARY}", f"WALL_CLOCK={self._file.name}"]
 
     def set(self, ahead_seconds: int, gains: int):
