@@ -54,6 +54,27 @@ void take_reloadable_origins(const config::Config& config, const config::Origins
   }
 }
 
+// `next` is what would run after the reload. `origins` are those of the running configuration.
+Problems problems_until_restart(const config::Config& next, const config::Origins& origins,
+                                const config::LoadedConfig& wanted) {
+  // Until the restart, that authenticator would let people in as clients.
+  if (const std::string& name = wanted.config.access.sign_on.authenticator;
+      !name.empty() && name != next.access.sign_on.authenticator) {
+    return {Error{wanted.origins.place("http.sign_on.authenticator") +
+                  ": only a restart begins the sign-on, or gives it another authenticator"}};
+  }
+  Problems problems;
+  // The image opens the listener only because every client needs a password.
+  if (next.access.allow_anonymous && origins.of("listener.tcp.bind") == "GODWIT_DEFAULT_BIND" &&
+      wanted.origins.of("listener.tcp.bind") == config::kDefaultOrigin) {
+    problems.push_back(Error{wanted.origins.place("access.allow_anonymous") +
+                             ": default_bind is not for anonymous clients; set listener.tcp.bind, "
+                             "or restart to listen on loopback"});
+  }
+  config::check_combinations(next, wanted.origins, problems);
+  return problems;
+}
+
 }  // namespace
 
 ReloadProbe::ReloadProbe(MetricSheet& sheet)
@@ -117,15 +138,7 @@ admin::ReloadFacts Reload::everything() {
   // Options that need a restart keep their values, and the reloaded options must be valid with
   // them.
   const config::Config next = config::with_reloadable(running_, wanted->config);
-  Problems problems;
-  // The image opens the listener only because every client needs a password.
-  if (next.access.allow_anonymous && origins_.of("listener.tcp.bind") == "GODWIT_DEFAULT_BIND" &&
-      wanted->origins.of("listener.tcp.bind") == config::kDefaultOrigin) {
-    problems.push_back(Error{wanted->origins.place("access.allow_anonymous") +
-                             ": default_bind is not for anonymous clients; set listener.tcp.bind, "
-                             "or restart to listen on loopback"});
-  }
-  config::check_combinations(next, wanted->origins, problems);
+  Problems problems = problems_until_restart(next, origins_, *wanted);
   // The stamp is taken before the files are read, so that the next check sees a change in between.
   const std::string stamp = config::tls_files_stamp(next);
   const auto files = config::load_files(next, ticket_key_);

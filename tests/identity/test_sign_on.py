@@ -58,6 +58,7 @@ class People(SignOnTest):
             self.assertEqual(self.ask(token, ("GET", "/me", None)),
                              (200, {"name": "ann+mq@example.org", "role": role, "node": "local"}))
             self.assertEqual([self.ask(token, request)[0] for request in (READ, PUBLISH, RELOAD)], statuses)
+        self.assertEqual([self.ask(self.token(groups=text))[0] for text in ("staff", "former staff")], [200, 403])
         for groups in ([], ["admin"], ["Platform"], ["platform/x"], [""]):
             self.assert_answer(self.ask(self.token(*groups)), 403, "none of the roles in http.sign_on.roles")
 
@@ -203,6 +204,23 @@ class Clients(SignOnTest):
             device = self.token("platform", aud="godwit")
             self.assertEqual(self.attempt(self.godwit, None, device).connack.reason, 0 if "fleet" in config else BAD_CREDENTIALS)
             self.assertEqual(self.ask(device)[0], 401)
+
+    def test_a_token_that_an_authenticator_for_clients_would_take_too_signs_nobody_on(self):
+        for fleet, claims in ((self.fleet(), {"aud": [PAGE, "godwit"]}), (self.fleet(audience_claim="azp"), {"azp": "godwit"})):
+            self.start(self.example() + fleet)
+            self.assert_answer(self.ask(self.token("platform", **claims)), 401, "the authenticator fleet")
+            self.assertEqual(self.ask(self.token("platform", aud=[PAGE, "account"]))[0], 200)
+
+    def test_a_reload_does_not_hand_clients_an_authenticator_that_is_meant_for_a_new_sign_on(self):
+        without_roles = self.example({"roles = {": "# roles = {"})
+        other = self.example({'"people"': '"staff"', PAGE: "second"})
+        for before, after, audience in (("", self.example(), PAGE), ("", without_roles, PAGE),
+                                        (self.example(), self.example().partition("[http.sign_on]")[0] + other, "second")):
+            godwit = self.start_godwit(before, users={"thing": "a password"})
+            godwit.configure(after)
+            done = run("ctl", "config", "reload", "--directory", str(godwit.nodes[0].folder))
+            self.assertIn("only a restart begins the sign-on", done.stdout)
+            self.assertEqual(self.attempt(godwit, None, self.token(aud=audience)).connack.reason, BAD_CREDENTIALS)
 
     def test_a_broker_for_anonymous_clients_stays_as_it_was(self):
         self.start(users=None, anonymous=True)

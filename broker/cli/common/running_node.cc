@@ -1,6 +1,8 @@
 #include "broker/cli/common/running_node.h"
 
 #include <fmt/format.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cstdio>
@@ -12,6 +14,7 @@
 #include "base/os/exit_code.h"
 #include "base/os/user_file.h"
 #include "broker/admin/api/route.h"
+#include "broker/config/sources/profile.h"
 #include "broker/net/client/client_socket.h"
 #include "broker/node/process/control_socket.h"
 #include "cluster/peer/wire/hello.h"
@@ -40,6 +43,16 @@ Result<std::string> read_token(const std::string& file) {
 
 net::HttpEndpoint socket_in(const std::string& directory) {
   return {.url = "http://localhost", .unix_socket = node::control_socket_in(directory)};
+}
+
+// That profile finds its store in the working directory, which anybody may have written to.
+bool may_mean_development(const config::ConfigSources& sources) {
+  Problems ignored;
+  const config::EnvironmentSettings named = config::read_environment(sources.environment, ignored);
+  struct stat store {};
+  return !sources.file && !named.file && !named.profile &&
+         ::stat(std::string(config::kDevelopmentDirectory).c_str(), &store) == 0 &&
+         store.st_uid == ::geteuid();
 }
 
 }  // namespace
@@ -76,11 +89,13 @@ Result<config::Config, Problems> local_config(const config::ConfigSources& sourc
   if (checked) {
     return checked;
   }
-  config::ConfigSources lenient = sources;
-  lenient.checks_combinations = false;
-  for (const auto& profile : {std::optional<std::string>("development"), sources.profile}) {
-    lenient.profile = profile;
-    if (auto found = config::load_config(lenient);
+  std::vector<config::ConfigSources> guesses{sources};
+  if (may_mean_development(sources)) {
+    guesses.insert(guesses.begin(), sources)->profile = "development";
+  }
+  for (config::ConfigSources& guess : guesses) {
+    guess.checks_combinations = false;
+    if (auto found = config::load_config(guess);
         found && answers(socket_in(found->storage.directory))) {
       return found;
     }

@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::array kDevelopmentSettings = {
     ProfileSetting{.option = "access.allow_anonymous", .value = "true"},
-    ProfileSetting{.option = "storage.directory", .value = "godwit-data"},
+    ProfileSetting{.option = "storage.directory", .value = kDevelopmentDirectory},
     ProfileSetting{.option = "storage.ballast_bytes", .value = "0"},
 };
 

@@ -13,6 +13,8 @@
 
 namespace godwit::config {
 
+inline constexpr std::string_view kDevelopmentDirectory = "godwit-data";
+
 struct ProfileSetting {
   std::string_view option;  // In a repeatable section, it is set in every instance.
   std::string_view value;   // The value in the syntax of `--set`.

@@ -116,10 +116,13 @@ void Chain::add_metrics(MetricSheet& sheet) const {
   }
 }
 
-std::shared_ptr<QueueDesk> Chain::desk_of_sign_on() const {
+Chain::Desks Chain::desks() const {
   const std::lock_guard lock(mutex_);
-  const auto link = std::ranges::find_if_not(links_, std::bind_front(&Chain::serves_clients, this));
-  return link == links_.end() ? nullptr : link->desk;
+  Desks all;
+  for (const Link& link : links_) {
+    (serves_clients(link) ? all.for_clients.emplace_back() : all.of_sign_on) = link.desk;
+  }
+  return all;
 }
 
 std::optional<AuthenticationResult> Chain::request(front::Authenticate&& question,

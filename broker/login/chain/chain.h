@@ -44,8 +44,13 @@ class Chain final : public net::AuthenticationService {
   // Joins all threads. The logins that are under way get no answer.
   void stop();
   void add_metrics(MetricSheet& sheet) const;
-  // Returns null before `configure` and after `stop`. The caller keeps it only for a moment.
-  [[nodiscard]] std::shared_ptr<QueueDesk> desk_of_sign_on() const;
+
+  struct Desks {
+    std::shared_ptr<QueueDesk> of_sign_on;  // It is null before `configure` and after `stop`.
+    std::vector<std::shared_ptr<QueueDesk>> for_clients;
+  };
+  // The caller keeps them only for a moment.
+  [[nodiscard]] Desks desks() const;
 
   [[nodiscard]] std::optional<access::AuthenticationResult> request(
       front::Authenticate&& question, net::AuthenticationReply& later) override;

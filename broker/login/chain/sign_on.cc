@@ -16,7 +16,7 @@ constexpr Duration kAskingPause = std::chrono::seconds(1);
 
 login::Answer SignOn::verify(std::string_view token) {
   using enum login::Outcome;
-  const std::shared_ptr<QueueDesk> desk = chain_.desk_of_sign_on();
+  const auto [desk, for_clients] = chain_.desks();
   if (desk == nullptr) {
     return {kUnavailable, "the node starts or stops"};
   }
@@ -38,6 +38,17 @@ login::Answer SignOn::verify(std::string_view token) {
   }
   if (!answer.binding.thumbprint.empty()) {
     return {kRefused, "the token's cnf names a certificate, which no browser shows to the node"};
+  }
+  for (const std::shared_ptr<QueueDesk>& other : for_clients) {
+    if (const login::Definition& its = other->authenticator().definition();
+        its.kind == login::Kind::kJwt && jwt::is_meant_for(token, its)) {
+      return {kRefused, "the token is also meant for the authenticator " + its.name +
+                            ", so a device may have it"};
+    }
+  }
+  // For clients a text is a list of words, as `scope` is. But "former admins" is one group.
+  if (auto whole = jwt::text_claim(token, definition.roles_claim)) {
+    answer.terms.roles = {*std::move(whole)};
   }
   return std::move(answer);
 }

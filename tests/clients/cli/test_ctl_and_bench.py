@@ -131,6 +131,12 @@ class WithoutConfiguration(BrokerTest):
         broker.join()
         self.assertEqual(code_of("ctl", "nodes"), 2, "the socket of a dead node counts")
 
+    def test_a_node_in_the_working_directory_is_not_taken_for_a_named_one(self):
+        broker = self.make_broker(flags=["--development", "--set", "storage.ballast_bytes=0", "--set", "storage.shards=1"]).start()
+        other = broker.write("other.toml", "")
+        for flags, variables in ((["--config", other], {}), ([], {"GODWIT_CONFIG": other}), ([], {"GODWIT_PROFILE": "hardened"})):
+            self.assertEqual(run("ctl", "nodes", *flags, cwd=broker.folder, env=variables).returncode, 2, (flags, variables))
+
 
 class Bench(AdminOfOne):
     def bench(self, *flags):

@@ -180,4 +180,15 @@ Judgement judge(std::string_view password, const login::Definition& definition, 
   return by_claims;
 }
 
+bool is_meant_for(std::string_view token, const login::Definition& definition) {
+  const Token parsed = parse_token(token).value().value();
+  return text_member(parsed.claims, "iss") == definition.issuer && has_audience(parsed, definition);
+}
+
+std::optional<std::string> text_claim(std::string_view token, std::string_view claim) {
+  const Token parsed = parse_token(token).value().value();
+  const auto* text = find_claim(parsed.claims, claim).get_ptr<const std::string*>();
+  return text == nullptr ? std::nullopt : std::optional(*text);
+}
+
 }  // namespace godwit::jwt

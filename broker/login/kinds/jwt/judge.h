@@ -4,6 +4,8 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
+#include <string>
 #include <string_view>
 
 #include "broker/login/authenticator.h"
@@ -24,5 +26,11 @@ struct Judgement {
 
 [[nodiscard]] Judgement judge(std::string_view password, const login::Definition& definition,
                               const KeySet& set, std::uint64_t milliseconds_since_1970);
+
+// These two look at a token that `judge` has accepted. They verify nothing.
+// Returns whether the token has the issuer and an audience of this authenticator.
+[[nodiscard]] bool is_meant_for(std::string_view token, const login::Definition& definition);
+// Returns nothing unless the claim is one text.
+[[nodiscard]] std::optional<std::string> text_claim(std::string_view token, std::string_view claim);
 
 }  // namespace godwit::jwt
