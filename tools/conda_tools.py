@@ -24,6 +24,8 @@ PACKAGES = {
 OAUTH2_PROXY = "oauth2-proxy=7.15.1"  # It signs people on to the page.
 RABBITMQ = "rabbitmq-server=4.2.5"  # The tests of connectors and `./dev bench steady --peers` need it.
 LIBRDKAFKA = "librdkafka=2.14.1"  # It can log in to Kafka 4 by SCRAM.
+SEAWEEDFS = "seaweedfs=4.18"  # The tests of scheduled backups upload to it.
+RESTIC = "restic=0.18.1"  # This is the version of the chart's `backup.image`.
 
 
 def install(package: str, name: str) -> pathlib.Path:
