@@ -27,6 +27,7 @@ INTEGER = {"type": "integer"}
 QUANTITIES = {"type": "object", "additionalProperties": {"type": ["string", "number"]}}
 SHAPES: dict[str, Schema] = {
     "issuer": closed(dict.fromkeys(["group", "kind", "name"], STRING)),
+    "keep": closed(dict.fromkeys(["last", "hourly", "daily", "weekly", "monthly", "yearly"], INTEGER | {"minimum": 0})),
     "port": {"minimum": 1, "maximum": 65535},
     "probe": closed(dict.fromkeys(["initialDelaySeconds", "periodSeconds", "timeoutSeconds",
                                    "successThreshold", "failureThreshold"], INTEGER)),
@@ -42,7 +43,7 @@ SHAPES: dict[str, Schema] = {
 LATER_VALUES = {"edge", "rolloutGuard", "service.loadBalancerIP", "admin.jobTokenSecret", "cluster.threeCopies",
                 "cluster.zoneLabel", "autoThreads", "listeners.coap", "listeners.coaps", "listeners.amqp",
                 "listeners.amqps", "listeners.mqtts.pskSecretName", "service.coap", "connectors", "auth.filesSecret",
-                "cluster.copies", "cluster.founding"}
+                "cluster.copies", "cluster.founding", "backup", "restore"}
 VALUE_TYPES: dict[type, Schema] = {
     bool: {"type": "boolean"}, int: INTEGER, str: STRING, dict: {"type": "object"},
     list: {"type": "array", "items": {"type": "object"}},

@@ -339,6 +339,76 @@ persistence:
     # @schema {enum: [Retain, Delete]}
     whenScaled: Retain
 
+backup:
+  # When a CronJob makes [a backup](#backups), such as `17 * * * *`. Empty: there is none. Turning it
+  # on or off restarts the pods.
+  # @schema {pattern: "^(@[a-z]+( [0-9hm]+)?|([^ =]+ +){4}[^ ]+)?$"}
+  schedule: ""
+  # The time zone of the schedule, such as `Europe/Lisbon`. Empty: that of Kubernetes.
+  timeZone: ""
+  # Pauses the schedule, and restarts no pod.
+  suspend: false
+  # The repository of restic, such as `s3:https://s3.example.com/bucket/godwit`. The bucket must exist.
+  # @schema {pattern: "^((s3|azure|gs|b2|swift|rest):.+)?$"}
+  repository: ""
+  # A Secret with the variables of restic: `RESTIC_PASSWORD`, and for S3 `AWS_ACCESS_KEY_ID` and
+  # `AWS_SECRET_ACCESS_KEY`.
+  secretName: ""
+  # A Secret whose `ca.crt` signs the certificate of the repository's server. Empty: a public CA does.
+  caSecretName: ""
+  # The name of this cluster's snapshots in the repository. Empty: the namespace, a slash, and the
+  # name of the StatefulSet.
+  # @schema {pattern: "^([A-Za-z0-9][A-Za-z0-9._/-]*)?$"}
+  name: ""
+  # How many snapshots stay: the `last` ones, and one of so many hours (`hourly`), days, weeks,
+  # months and years (`yearly`). If all are 0, none is removed.
+  # @schema keep
+  keep: {last: 24, daily: 7, weekly: 4, monthly: 6}
+  # After this time a Job is ended, and counts as failed. It may wait 35 minutes for a stale lock.
+  # @schema {minimum: 60}
+  deadlineSeconds: 7200
+  # The source of the volume that holds a backup until it is uploaded, such as `{ephemeral: ...}`.
+  # Empty: an `emptyDir`.
+  # @schema {maxProperties: 1}
+  scratch: {}
+  # The resources of the Jobs that run restic.
+  # @schema resources
+  resources:
+    requests: {cpu: 100m, memory: 256Mi}
+    limits: {memory: 1Gi}
+  image:
+    # An image with `cp` and `/usr/bin/restic`, which is copied from it. It includes the registry.
+    repository: restic/restic
+    # Its tag. restic must have version 0.14 or later.
+    tag: 0.18.1
+    # A digest, which pins the image whatever the tag says.
+    # @schema {pattern: "^(sha256:[0-9a-f]{64})?$"}
+    digest: ""
+  # A Secret whose `token` has the role `backup`, and whose `tokens` has its line. Empty: the chart
+  # generates one.
+  tokenSecret: ""
+  node:
+    # Where the Job asks for the backup. Empty: at `godwit-admin.NAMESPACE.svc`, with TLS if
+    # `config.http.certificate_file` is set.
+    # @schema {pattern: "^(https?://.+)?$"}
+    url: ""
+    # A Secret whose `ca.crt` signs the certificate there. Empty: a public CA does.
+    caSecretName: ""
+  # The account of the CronJob's pods, if that gives them the right to the bucket. Empty: that of
+  # the nodes.
+  serviceAccountName: ""
+  # Further variables of restic, such as `AWS_DEFAULT_REGION` or `HTTPS_PROXY`.
+  extraEnv: []
+
+restore:
+  # The snapshot of `backup.repository` with which a new installation [begins](#backups): `latest`, or
+  # an id. Empty: it begins empty.
+  # @schema {pattern: "^(latest|[0-9a-f]{8,64})?$"}
+  snapshot: ""
+  # The name whose newest snapshot `latest` is. Empty: this release's `backup.name`.
+  # @schema {pattern: "^([A-Za-z0-9][A-Za-z0-9._/-]*)?$"}
+  from: ""
+
 # The resources of a node. Its memory budgets follow the limit. A CPU limit would delay heartbeats.
 # @schema resources
 resources:

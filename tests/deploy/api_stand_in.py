@@ -18,16 +18,17 @@ from manifest import Manifest
 TOKEN = "a-token"
 JOB_SECONDS_MAX = 180
 RESOURCES = {
-    "v1": {"configmaps": "ConfigMap", "secrets": "Secret", "serviceaccounts": "ServiceAccount",
-           "services": "Service"},
+    "v1": {"configmaps": "ConfigMap", "persistentvolumeclaims": "PersistentVolumeClaim", "secrets": "Secret",
+           "serviceaccounts": "ServiceAccount", "services": "Service"},
     "apps/v1": {"deployments": "Deployment", "statefulsets": "StatefulSet"},
-    "batch/v1": {"jobs": "Job"},
+    "batch/v1": {"cronjobs": "CronJob", "jobs": "Job"},
     "rbac.authorization.k8s.io/v1": {"roles": "Role", "rolebindings": "RoleBinding"},
     "networking.k8s.io/v1": {"networkpolicies": "NetworkPolicy"},
     "policy/v1": {"poddisruptionbudgets": "PodDisruptionBudget"},
 }
 SECRETS = "/api/v1/namespaces/mq/secrets"
 FOUNDED = "/api/v1/namespaces/mq/configmaps/godwit-founded"
+RESTORED = "/api/v1/namespaces/mq/configmaps/godwit-restored"
 SETS = "/apis/apps/v1/namespaces/mq/statefulsets"
 
 
@@ -69,11 +70,12 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def do_PATCH(self):
         patch = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-        if (self.path.partition("?")[0], self.headers["Content-Type"]) != (FOUNDED, "application/merge-patch+json"):
+        data = {FOUNDED: self.server.founded, RESTORED: self.server.restored}.get(self.path.partition("?")[0])
+        if data is None or self.headers["Content-Type"] != "application/merge-patch+json":
             self._answer(403, {"message": "forbidden"})
         else:
-            self.server.founded |= patch["data"]
-            self._answer(200, self.server.find(FOUNDED))
+            data |= patch["data"]
+            self._answer(200, {"data": data})
 
     def do_DELETE(self):
         self.server.deleted.append(self.path.partition("?")[0].removeprefix("/api/v1/namespaces/mq/"))
@@ -98,7 +100,7 @@ class ApiStandIn(http.server.ThreadingHTTPServer):
         super().__init__(("127.0.0.1", 0), Handler)
         self.secrets = {}
         self.deleted = []
-        self.founded = {}  # These are the keys that Jobs have put into that ConfigMap.
+        self.founded, self.restored = {}, {}  # These are the keys that pods have put into those ConfigMaps.
         self._folder = folder
         self._answers = discovery()
         own = Authority(folder).issue("api")
@@ -151,12 +153,15 @@ class ApiStandIn(http.server.ThreadingHTTPServer):
                 "metadata": metadata | ({"deletionTimestamp": "now"} if state == "t" else {}),
                 "status": {"conditions": [{"type": "Ready", "status": str(state != "d")}]}}
 
+    def account_variables(self) -> dict:
+        """Returns the variables that lead a pod's script here."""
+        return {"ACCOUNT": self._folder, "KUBERNETES_SERVICE_HOST": "127.0.0.1", "KUBERNETES_SERVICE_PORT": str(self.server_port)}
+
     def run_job(self, job: dict, inside=(), **given) -> subprocess.CompletedProcess:
         """Runs the Job's script on this machine. It asks for nodes only `inside` the network of a pod."""
         (container,) = job["spec"]["template"]["spec"]["containers"]
-        variables = {one["name"]: one["value"] for one in container["env"]} | {
-            "PATH": os.environ["PATH"], "ACCOUNT": self._folder, "TOKEN_FILE": os.devnull,
-            "KUBERNETES_SERVICE_HOST": "127.0.0.1", "KUBERNETES_SERVICE_PORT": str(self.server_port)}
+        variables = {one["name"]: one["value"] for one in container["env"]} | self.account_variables() | {
+            "PATH": os.environ["PATH"], "TOKEN_FILE": os.devnull}
         if not inside:
             variables["NODE_URLS"] = ""
         return subprocess.run([*inside, *container["command"]], env=variables | given, capture_output=True, text=True,

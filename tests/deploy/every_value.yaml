@@ -50,6 +50,21 @@ networkPolicy:
   clientsFrom: [{ipBlock: {cidr: 192.0.2.0/24}}]
   adminFrom: [{podSelector: {}}]
 persistence: {storageClass: "1"}
+backup:
+  schedule: "*/5 * * * *"
+  timeZone: Etc/UTC
+  suspend: true
+  repository: s3:https://s3.example.com/a
+  secretName: "2"
+  caSecretName: "3"
+  name: "007"
+  scratch: {emptyDir: {sizeLimit: 1Gi}}
+  image: {tag: "1.10"}
+  tokenSecret: "4"
+  node: {url: "https://admin.example.com", caSecretName: "5"}
+  serviceAccountName: "6"
+  extraEnv: [{name: AWS_DEFAULT_REGION, value: "no"}]
+restore: {snapshot: "1234e567", from: "1"}
 podAntiAffinity: none
 nodeSelector: {fast: "true"}
 tolerations: [{operator: Exists}]

@@ -127,7 +127,7 @@ class Rendering(unittest.TestCase):
 
     def test_the_values_of_the_first_chart_are_enough(self):
         """`--reuse-values` has no others."""
-        manifest = helm.render("{edge: null, connectors: null, rolloutGuard: null, updateStrategy: null, statefulSetAnnotations: null,"
+        manifest = helm.render("{backup: null, restore: null, edge: null, connectors: null, rolloutGuard: null, updateStrategy: null, statefulSetAnnotations: null,"
                                " cluster: {threeCopies: null, zoneLabel: null, copies: null, founding: null},"
                                " admin: {jobTokenSecret: null}, auth: {filesSecret: null},"
                                " listeners: {coap: null, coaps: null, amqp: null, amqps: null, mqtts: {pskSecretName: null}},"

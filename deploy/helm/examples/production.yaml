@@ -1,5 +1,5 @@
-# Devices connect with TLS through a load balancer. This needs three machines, cert-manager and the
-# Prometheus operator.
+# Devices connect with TLS through a load balancer. This needs three machines, cert-manager, the
+# Prometheus operator, and a bucket with its Secret (docs/operations/scheduled-backups.md).
 listeners:
   mqtt: {enabled: false}
   mqtts: {enabled: true}
@@ -21,6 +21,10 @@ resources:
   limits: {memory: 4Gi}
 persistence:
   size: 100Gi
+backup:
+  schedule: "17 * * * *"
+  repository: s3:https://s3.example.com/backups/godwit
+  secretName: godwit-repository
 
 networkPolicy:
   adminFrom:

@@ -89,6 +89,9 @@ Version 0.2 ignores these variables, but would refuse the options in its file.
 {{- else if $secrets.credentials }}
 - {name: GODWIT_HTTP__TOKENS_FILE, value: /credentials/tokens}
 {{- end }}
+{{- if get $secrets "backup-token" }}
+- {name: GODWIT_HTTP__BACKUP_TOKENS_FILE, value: /backup-token/tokens}
+{{- end }}
 {{- end -}}
 
 {{- define "godwit.clusterEnvironment" -}}
@@ -107,7 +110,9 @@ Version 0.2 ignores these variables, but would refuse the options in its file.
   value: "{{ join ":7000 " $founders }}:7000"
 - name: GODWIT_CLUSTER__ID
   valueFrom: {secretKeyRef: {name: {{ quote $secrets.cluster.name }}, key: id}}
-{{- if include "godwit.founding" . }}
+{{- if and (include "godwit.founding" .) (include "godwit.restores" .) }}
+- {name: GODWIT_CLUSTER__MAY_FOUND, value: "false"}
+{{- else if include "godwit.founding" . }}
 - name: GODWIT_CLUSTER__MAY_FOUND
   valueFrom:
     configMapKeyRef: {name: {{ include "godwit.name" (list . "founded") | quote }}, key: {{ include "godwit.foundingKey" . | quote }}, optional: true}

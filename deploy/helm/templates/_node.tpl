@@ -15,8 +15,10 @@ spec:
   serviceAccountName: {{ include "godwit.serviceAccountName" . | quote }}
   automountServiceAccountToken: {{ .Values.serviceAccount.automount }}
   terminationGracePeriodSeconds: {{ int .Values.terminationGracePeriodSeconds }}
-  {{- with .Values.extraInitContainers }}
-  initContainers: {{- toYaml . | nindent 4 }}
+  {{- if or (include "godwit.restores" .) .Values.extraInitContainers }}
+  initContainers:
+    {{- with .Values.extraInitContainers }}{{ toYaml . | nindent 4 }}{{ end }}
+    {{- if include "godwit.restores" . }}{{ include "godwit.restoreContainers" . | nindent 4 }}{{ end }}
   {{- end }}
   containers:
     - name: godwit
@@ -84,6 +86,7 @@ spec:
     - name: authenticators
       secret: {secretName: {{ quote . }}, defaultMode: 0440}
     {{- end }}
+    {{- if include "godwit.restores" . }}{{ include "godwit.restoreVolumes" . | nindent 4 }}{{ end }}
     {{- with .Values.extraVolumes }}{{ toYaml . | nindent 4 }}{{ end }}
 {{- end -}}
 

@@ -3,6 +3,9 @@
 {{- if include "godwit.isKnownAsSpread" . }}
   {{- $_ := set $annotations "godwit/copies" (include "godwit.copies" .) }}
 {{- end }}
+{{- if include "godwit.restores" . }}
+  {{- $_ := set $annotations "godwit/restored" .Values.restore.snapshot }}
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 {{ include "godwit.metadata" (dict "root" . "annotations" $annotations) }}

@@ -16,6 +16,7 @@ isSettled: {{ and
     (eq (dig "status" "readyReplicas" 0 . | int) (int .spec.replicas))
     (eq (dig "status" "updatedReplicas" 0 . | int) (int .spec.replicas)) }}
 copies: {{ dig "annotations" "godwit/copies" "" .metadata | int }}
+restored: {{ dig "annotations" "godwit/restored" "" .metadata | quote }}
 isCluster: {{ toJson .spec.template.spec.containers | contains "GODWIT_CLUSTER__MEMBERS" }}
 {{- end }}
 {{- end -}}

@@ -1,7 +1,7 @@
 {{- /* Refuses a Secret for which the pods would wait. */}}
 
 {{- if and .Values.checkSecrets (include "godwit.seesKubernetes" .) }}
-  {{- range $secret := include "godwit.secrets" . | fromYaml }}
+  {{- range $secret := merge (include "godwit.secrets" . | fromYaml) (include "godwit.backupSecrets" . | fromYaml) }}
     {{- $found := lookup "v1" "Secret" $.Release.Namespace $secret.name }}
     {{- if and (not $found) (eq $secret.maker "user") }}
       {{- fail (cat "The Secret" $secret.name "is missing. Create it in the namespace"

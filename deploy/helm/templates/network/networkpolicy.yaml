@@ -1,8 +1,11 @@
 {{- if .Values.networkPolicy.enabled }}
 {{- $testPod := dict "podSelector" (dict "matchLabels"
     (include "godwit.labels" (dict "root" . "component" "test") | fromYaml)) }}
-{{- $jobPods := dict "podSelector" (dict "matchLabels"
-    (include "godwit.labels" (dict "root" . "component" "guard") | fromYaml)) }}
+{{- $jobPods := list }}
+{{- range list "guard" (include "godwit.hasBackups" . | empty | ternary "" "backup") | compact }}
+  {{- $jobPods = append $jobPods (dict "podSelector" (dict "matchLabels"
+      (include "godwit.labels" (dict "root" $ "component" .) | fromYaml))) }}
+{{- end }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 {{ include "godwit.metadata" (dict "root" .) }}
@@ -29,6 +32,6 @@ spec:
     - ports:
         - port: 9883
       {{- with .Values.networkPolicy.adminFrom }}
-      from: {{- concat . (list $testPod $jobPods) | toYaml | nindent 8 }}
+      from: {{- concat . (list $testPod) $jobPods | toYaml | nindent 8 }}
       {{- end }}
 {{- end }}

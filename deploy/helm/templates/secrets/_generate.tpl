@@ -4,12 +4,20 @@
   {{- .candidatePassword -}}
 {{- end -}}
 
-{{/* The key `tokens` has the line that `godwit token` would write for the key `token`. */}}
-{{- define "godwit.generate.credentials" -}}
+{{/* Takes NAME:ROLE. The key `tokens` has the line that `godwit token` would write for the key `token`. */}}
+{{- define "godwit.newToken" -}}
 {{- $token := printf "godwit_%s" (randBytes 32 | sha256sum) -}}
-password: {{ include "godwit.candidatePassword" . | quote }}
 token: {{ quote $token }}
-tokens: {{ printf "admin:all:%s\n" (sha256sum $token) | quote }}
+tokens: {{ printf "%s:%s\n" . (sha256sum $token) | quote }}
+{{- end -}}
+
+{{- define "godwit.generate.credentials" -}}
+password: {{ include "godwit.candidatePassword" . | quote }}
+{{ include "godwit.newToken" "admin:all" }}
+{{- end -}}
+
+{{- define "godwit.generate.backup-token" -}}
+  {{- include "godwit.newToken" "scheduled-backup:backup" -}}
 {{- end -}}
 
 {{- define "godwit.generate.cluster" -}}
@@ -26,6 +34,15 @@ ca.pem: {{ quote $authority.Cert }}
 ca.key: {{ quote $authority.Key }}
 node.pem: {{ quote $node.Cert }}
 node.key: {{ quote $node.Key }}
+{{- end -}}
+
+{{/* Takes (list $ NAME DATA), and returns the JSON of a Secret for files/create_secrets.sh. */}}
+{{- define "godwit.candidate" -}}
+  {{- toJson (dict
+      "apiVersion" "v1"
+      "kind" "Secret"
+      "metadata" (dict "name" (index . 1) "labels" (include "godwit.selector" (first .) | fromYaml))
+      "stringData" (last .)) -}}
 {{- end -}}
 
 {{/* Takes (list $ WEIGHT), and returns the metadata of the Job or of an object that it needs. */}}

@@ -13,6 +13,13 @@ credentials: {name: {{ include "godwit.name" (list . "credentials") }}, maker: c
 admin: {name: {{ quote . }}, maker: user, keys: [tokens]}
 {{- end }}
 
+{{- if include "godwit.hasBackups" . }}
+backup-token:
+  name: {{ .Values.backup.tokenSecret | default (include "godwit.name" (list . "backup-token")) | quote }}
+  maker: {{ empty .Values.backup.tokenSecret | ternary "chart" "user" }}
+  keys: [tokens]
+{{- end }}
+
 {{- $hasTls := false }}
 {{- range include "godwit.listeners" . | fromYaml }}
 {{- $hasTls = or $hasTls .tls false }}

@@ -9,11 +9,7 @@ kind: Secret
 {{ include "godwit.hookMetadata" (list $ -1) }}
 data:
   {{- range $volume, $name := . }}
-  {{- $candidate := dict
-      "apiVersion" "v1"
-      "kind" "Secret"
-      "metadata" (dict "name" $name "labels" (include "godwit.selector" $ | fromYaml))
-      "stringData" (include (print "godwit.generate." $volume) $ | fromYaml) }}
-  {{ $name }}: {{ toJson $candidate | b64enc | quote }}
+  {{- $data := include (print "godwit.generate." $volume) $ | fromYaml }}
+  {{ $name }}: {{ include "godwit.candidate" (list $ $name $data) | b64enc | quote }}
   {{- end }}
 {{- end }}
