@@ -43,7 +43,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} storage nodes answer, and the cluster has more: {{ $labels.job }} {{ $labels.fingerprint }}"
-          action: "Clients go on with the others. Bring it back before another one fails. If it is gone for good, run `godwit cluster remove`."
+          action: "Clients go on with the others. Bring it back before another one fails. If it is gone for good, run `godwit cluster remove NODE`."
       - alert: GodwitNoNodeMayFail
         # A node that starts or applies knows less than the others, so the best view counts.
         expr: |
@@ -217,6 +217,42 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} has only {{ $value | humanize1024 }}B free, less than twice its reserve"
           action: "Make room or give it a larger disk before it refuses publishes. Queues of absent clients take most of a store."
+      # A token with the role `backup` says that backups are scheduled. The ranges remember a node that has restarted or is away.
+      - alert: GodwitBackupIsOld
+        expr: |
+          group by (job, namespace, cluster, fingerprint) (godwit_cluster_nodes and ignoring (fingerprint) godwit_backup_tokens > 0)
+          unless
+          group by (job, namespace, cluster, fingerprint) (
+              last_over_time(godwit_cluster_nodes[25h])
+            and ignoring (fingerprint)
+              (max_over_time(godwit_backup_last_made_timestamp_seconds[25h]) > 0) > time() - 25 * 3600
+          )
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "The cluster {{ $labels.fingerprint }} of {{ $labels.job }} has made no backup for more than a day"
+          action: "Look whether its CronJob or godwit-backup.timer is on, and read the log of the last run."
+      # A node does not learn whether its backup was uploaded. So this rule reads kube-state-metrics and the node exporter.
+      - alert: GodwitBackupFailed
+        expr: |
+          (
+              max by (cluster, namespace, cronjob) (label_replace(
+                kube_job_status_start_time{job_name=~".*godwit.*-backup-[0-9]+"}
+                  and on (cluster, namespace, job_name) kube_job_failed{condition="true"} == 1,
+                "cronjob", "$1", "job_name", "(.*)-[0-9]+"))
+            >
+              max by (cluster, namespace, cronjob) (kube_cronjob_status_last_successful_time or kube_cronjob_created)
+          )
+          or (
+              max without (state) (max_over_time(node_systemd_unit_state{name="godwit-backup.service", state="failed"}[3h])) == 1
+            and ignoring (state)
+              node_systemd_unit_state{name="godwit-backup.service", state="inactive"} == 0
+          )
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The last scheduled backup of {{ with $labels.cronjob }}{{ $labels.namespace }}/{{ . }}{{ else }}{{ $labels.instance }}{{ end }} has failed"
+          action: "The end of its log says why: `kubectl logs` of the Job's pod, or `journalctl -u godwit-backup`."
       - alert: GodwitDescriptorsLow
         expr: godwit_process_open_fds / godwit_process_max_fds > 0.8
         for: 5m
@@ -261,7 +297,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} refuses {{ $value | humanize }} publishes a second that the rules allow"
-          action: "A disk, a queue that refuses, the memory budget or the store of retained messages is full. `godwit ctl explain` says which."
+          action: "A disk, a queue that refuses, the memory budget or the store of retained messages is full. `godwit ctl explain ID TOPIC` says which."
       - alert: GodwitAcknowledgementsSlow
         expr: histogram_quantile(0.99, rate(godwit_message_stage_seconds_bucket{stage="acknowledged"}[5m])) > 1
         for: 10m
@@ -353,7 +389,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} dead letters wait"
-          action: "`godwit ctl dead list` has the reasons. Mend the cause and use `dead retry`, or discard them with `dead clear`."
+          action: "`godwit ctl dead list` has the reasons. Mend the cause and use `godwit ctl dead retry`, or discard them with `godwit ctl dead clear`."
       - alert: GodwitQueueRefuses
         expr: rate(godwit_publishes_queue_full_total[5m]) > 0
         for: 6m

@@ -23,7 +23,7 @@ from kit.paused_thread import paused_thread
 from kit.raw_client import RawClient
 from kit.small_disk import SmallDisk
 from prometheus import rules
-from watched_cluster import WatchedCluster, certified, panels
+from watched_cluster import WatchedCluster, certified, instance_of, panels
 
 TILES = dict(panels("stat"))
 # These tiles judge the machine, which is slow and shared in tests.
@@ -326,6 +326,20 @@ class Causes(WatchedCluster):
         self.expect_alert("GodwitConnectorDown")
         self.expect_alert("GodwitConnectorMissesMessages", meanwhile=self.feed_webhook)
 
+    def test_backups_that_are_scheduled_and_not_made(self):
+        tokens, token = self.folder / "tokens", self.folder / "token"
+        tokens.touch()
+        for node in self.nodes:
+            self.configure(node, {"http.tokens_file": tokens})
+        self.start_well()
+        token.write_text(run("token", str(tokens), "backup", "--role", "backup").stdout)
+        for node in self.nodes:
+            node.process.send_signal(signal.SIGHUP)
+        self.expect_alert("GodwitBackupIsOld")
+        made = run("backup", str(self.folder / "backup"), "--http", instance_of(self.nodes[1]), "--token-file", str(token))
+        self.assertEqual(made.returncode, 0, made.stderr)
+        self.expect_end("GodwitBackupIsOld")
+
     def test_a_provider_that_stops_serving_its_keys(self):
         provider = self.use_key_server()
         self.start_well()
@@ -366,7 +380,8 @@ class Causes(WatchedCluster):
 class Coverage(unittest.TestCase):
     def test_every_alert_has_a_cause_here(self):
         caused = set(re.findall(r'expect_alert\("(\w+)"', pathlib.Path(__file__).read_text()))
-        self.assertEqual(caused, {rule["alert"] for rule in rules()})
+        # test_package_backups.py fails a unit for the one alert that reads no node.
+        self.assertEqual(caused | {"GodwitBackupFailed"}, {rule["alert"] for rule in rules()})
 
 
 if __name__ == "__main__":

@@ -86,6 +86,11 @@ class Fleet:
             self._jobs[instance] = self._jobs[f"{name}1"]
         return self
 
+    def add_exporter(self, instance):
+        """Returns the metrics of a target that is no node."""
+        self._jobs[instance] = "exporter"
+        return self.nodes.setdefault(instance, {})
+
     def lose(self, minute, *instances):
         self._gone_at.update(dict.fromkeys(instances, minute))
 
@@ -103,8 +108,8 @@ class Fleet:
 
 @unittest.skipIf(shutil.which("promtool") is None, "there is no promtool")
 class Alerts(unittest.TestCase):
-    def expect(self, fleet, ringing):
-        """`ringing` maps a minute to all alerts that fire then, each as "Name label=value"."""
+    def expect(self, fleet, ringing, only=".*"):
+        """`ringing` maps a minute to all alerts that fire then, each as "Name label=value". `only` matches their names."""
         checks = []
         for minute, alerts in ringing.items():
             samples = []
@@ -112,14 +117,16 @@ class Alerts(unittest.TestCase):
                 text = "".join(',{}="{}"'.format(*label.split("=")) for label in labels)
                 samples.append({"labels": f'{{alertname="Godwit{name}"{text}}}', "value": 1})
             checks.append({
-                "expr": 'count by (alertname, job, instance, fingerprint) (ALERTS{alertstate="firing"})',
+                "expr": 'count by (alertname, job, instance, fingerprint, namespace)'
+                        f' (ALERTS{{alertstate="firing", alertname=~"Godwit{only}"}})',
                 "eval_time": f"{int(60 * minute)}s",
                 "exp_samples": samples,
             })
         story = {"interval": f"{fleet.scrape_seconds}s", "input_series": list(fleet.series()),
                  "promql_expr_test": checks}
         with tempfile.NamedTemporaryFile("w", suffix=".yaml") as file:
-            yaml.safe_dump({"rule_files": [str(ALERTS)], "evaluation_interval": "30s", "tests": [story]}, file)
+            yaml.safe_dump({"rule_files": [str(ALERTS)], "evaluation_interval": "30s" if fleet.minutes < 600 else "5m",
+                            "tests": [story]}, file)
             file.flush()
             done = subprocess.run(["promtool", "test", "rules", file.name], capture_output=True, text=True)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
@@ -332,6 +339,47 @@ class Alerts(unittest.TestCase):
         for tenant, percent in {"near": during(1, 20, 90), "peak": during(1, 10, 100), "below": 89}.items():
             fleet.set_all("a", f"godwit_tenant_quota_used_percent tenant={tenant}", percent)
         self.expect(fleet, {15: [], 17: ["TenantNearQuota job=godwit"], 21: []})
+
+    def test_an_old_backup_rings_only_where_backups_are_scheduled_and_not_for_a_lost_node(self):
+        fleet = Fleet(scrape_seconds=240, minutes=28 * 60)
+        for name, tokens in {"byhand": 0, "daily": 1, "never": 1, "stopped": 1}.items():
+            fleet.add(name, name).set_all(name, "godwit_backup_tokens", tokens)
+        made = "godwit_backup_last_made_timestamp_seconds"
+        fleet.set_all("", made, 0)
+        fleet.nodes["byhand1"][made] = during(4, fleet.minutes, 240)
+        fleet.nodes["stopped1"][made] = lambda minute: 240 * (minute >= 4)
+        fleet.nodes["stopped2"][made] = during(27 * 60, fleet.minutes, 27 * 3600)
+        # One node restarts after its backup, and the one that makes the next is away for good.
+        fleet.nodes["daily1"][made] = during(4, 12, 240)
+        fleet.nodes["daily2"][made] = during(24 * 60, fleet.minutes, 24 * 3600)
+        fleet.lose(24 * 60 + 8, "daily2")
+        never, stopped = (f"BackupIsOld job={name} fingerprint={name}" for name in ("never", "stopped"))
+        self.expect(fleet, {55: [], 65: [never], 26 * 60: [never], 26 * 60 + 15: [never, stopped], 27 * 60 + 5: [never]}, "BackupIsOld")
+
+    def test_a_failed_job_rings_until_a_later_one_succeeds(self):
+        fleet = Fleet().add("a")
+        state = fleet.add_exporter("kube-state-metrics")
+        for namespace, cronjob, succeeded in (("new", "godwit-backup", None), ("old", "a-godwit-backup", during(20, MINUTES, 1200, 30)),
+                                              ("well", "godwit-backup", 90), ("foreign", "mysql-backup", None)):
+            job = f"namespace={namespace} job_name={cronjob}-1"
+            state |= {f"kube_cronjob_created namespace={namespace} cronjob={cronjob}": 0, f"kube_job_status_start_time {job}": 60,
+                      f"kube_job_failed {job} condition=true": during(5, MINUTES, 1),
+                      f"kube_job_failed {job} condition=false": 0, f"kube_job_status_start_time {job}1": 900}
+            if succeeded:
+                state[f"kube_cronjob_status_last_successful_time namespace={namespace} cronjob={cronjob}"] = succeeded
+        new, old = (f"BackupFailed namespace={namespace}" for namespace in ("new", "old"))
+        self.expect(fleet, {9: [], 11: [new, old], 19: [new, old], 21: [new]})
+
+    def test_a_failed_unit_rings_through_the_next_run_and_until_one_succeeds(self):
+        fleet = Fleet().add("a")
+        for machine, unit, states in (("fails", "godwit-backup", "iaffffffffaaffaaiiiiiiii"), ("well", "godwit-backup", "iaaaaaaaaaaaaaaaiiiiiiii"),
+                                      ("foreign", "apt", "f" * 24)):
+            fleet.add_exporter(machine).update({
+                f"node_systemd_unit_state name={unit}.service state={state} type=oneshot":
+                    lambda minute, letter=state[0], states=states: int(states[min(int(minute), 23)] == letter)
+                for state in ("inactive", "activating", "failed")})
+        rings = ["BackupFailed job=exporter instance=fails"]
+        self.expect(fleet, {6: [], 8: rings, 11: rings, 15: rings, 17: []})
 
     def test_the_third_restart_rings(self):
         fleet = Fleet().add("a")
