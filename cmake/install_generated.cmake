@@ -59,7 +59,14 @@ godwit_install_output("${godwit_man}/man1/godwit.1" man)
 godwit_install_output("${godwit_share}/bash-completion/completions/godwit" completion bash)
 godwit_install_output("${godwit_share}/zsh/${godwit_zsh}/_godwit" completion zsh)
 godwit_install_output("${godwit_share}/fish/vendor_completions.d/godwit.fish" completion fish)
-godwit_install_template(
-  "${godwit_prefix}/lib/systemd/system/godwit.service" deploy/systemd/godwit.service.in
+set(godwit_units "${godwit_prefix}/lib/systemd/system")
+foreach(unit godwit.service godwit-backup.service)
+  godwit_install_template("${godwit_units}/${unit}" deploy/systemd/${unit}.in)
+endforeach()
+file(INSTALL "${godwit_source}/deploy/systemd/godwit-backup.timer" TYPE FILE
+     DESTINATION "${godwit_units}"
+)
+file(INSTALL "${godwit_source}/deploy/backup/backups.sh" TYPE PROGRAM RENAME backups
+     DESTINATION "${godwit_share}/godwit"
 )
 godwit_install_configuration("${godwit_etc}/godwit")

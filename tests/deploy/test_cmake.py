@@ -33,7 +33,7 @@ class Install(InFolder):
         prefix = self.install()
         for name in ("man/man1/godwit.1", "bash-completion/completions/godwit", "doc/godwit/LICENSE",
                      "zsh/site-functions/_godwit", "fish/vendor_completions.d/godwit.fish",
-                     "godwit/grafana/godwit.json", "godwit/prometheus/alerts.yaml"):
+                     "godwit/backups", "godwit/grafana/godwit.json", "godwit/prometheus/alerts.yaml"):
             self.assertTrue((prefix / "share" / name).read_bytes(), name)
         config = prefix / "etc/godwit/godwit.toml"
         self.assertIn(f'ExecStart="{prefix}/bin/godwit" serve --config "{config}"',
