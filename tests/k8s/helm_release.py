@@ -11,7 +11,7 @@ from source_tree import TOP
 
 CHART = TOP / "deploy" / "helm"
 REPOSITORY = "localhost/godwit"
-CURRENT, PREVIOUS = "current", "0.1.0"  # These are the tags of the two images.
+CURRENT, PREVIOUS, RESTIC = "current", "0.1.0", "restic"  # These are the tags of the images.
 # All machines share the processors of one, so the pods ask for little.
 VALUES = {"image.repository": REPOSITORY, "image.tag": CURRENT, "resources.requests.cpu": "100m"}
 
@@ -108,4 +108,4 @@ class Release:
         """Returns the events and logs that explain a failure."""
         kubectl = shlex.join(["kubectl", "--namespace", self.namespace])
         return run("sh", "-c", f"""exec 2>&1; {kubectl} get pods,pvc -o wide; {kubectl} events
-                   for pod in $({kubectl} get pods -o name); do {kubectl} logs --prefix $pod; done; true""")
+                   for pod in $({kubectl} get pods -o name); do {kubectl} logs --prefix --all-containers --ignore-errors $pod; done; true""")

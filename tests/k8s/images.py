@@ -9,8 +9,10 @@ import tempfile
 import unittest
 from collections.abc import Callable
 
+import conda_tools
 import image_builder
-from helm_release import CURRENT, PREVIOUS, REPOSITORY
+from deploy.s3_server import from_conda
+from helm_release import CURRENT, PREVIOUS, REPOSITORY, RESTIC
 from k8s.kube.machine import PAUSE_IMAGE
 from kit.released import first_release_in
 from source_tree import TOP
@@ -50,13 +52,25 @@ def _context_of_first_release(program: pathlib.Path, context: pathlib.Path) -> N
     dockerfile.write_text(re.sub(r"(?m)^ENV .*", "", dockerfile.read_text()))
 
 
+def _context_of_restic(context: pathlib.Path) -> None:
+    """This image stands in for that of restic's makers, with the same version in the same place."""
+    shutil.copy(from_conda(conda_tools.RESTIC, "restic"), context)
+    (context / "deploy").mkdir()
+    (context / "deploy" / "Dockerfile").write_text("ARG DEBIAN\nFROM debian:${DEBIAN}-slim\nCOPY restic /usr/bin/\n")
+
+
 def why_not() -> str:
+    try:
+        from_conda(conda_tools.RESTIC, "restic")
+        from_conda(conda_tools.SEAWEEDFS, "weed")  # The sandbox could not install it.
+    except unittest.SkipTest as reason:
+        return str(reason)
     return "" if image_builder.host_release() else "only a program of Debian 12 or 13 fits the image"
 
 
 def provide(godwit: pathlib.Path, folder: pathlib.Path) -> None:
     """Puts an archive of each image into the folder. Those of deploy/Dockerfile are named TAG.tar."""
-    contexts = {CURRENT: functools.partial(image_builder.context_of_program, godwit)}
+    contexts = {CURRENT: functools.partial(image_builder.context_of_program, godwit), RESTIC: _context_of_restic}
     try:
         contexts[PREVIOUS] = functools.partial(_context_of_first_release, first_release_in(folder))
     except unittest.SkipTest as reason:

@@ -10,6 +10,7 @@ from helm_release import CHART, CURRENT, PREVIOUS, REPOSITORY, VALUES, Release, 
 from k8s.kube.processes import Failed, run, wait_until
 from kit.certificates import CLIENT, SERVER, Authority
 from kit.released import FIRST_RELEASE
+from scheduled_backups import ScheduledBackups
 from source_tree import TOP
 
 FIRST_USER = ("-u", "admin", "--password-file", "/credentials/password")
@@ -23,7 +24,7 @@ def suite(cluster, godwit, tags, word):
     return loader.loadTestsFromTestCase(Chart)
 
 
-class Chart(unittest.TestCase):
+class Chart(ScheduledBackups, unittest.TestCase):
     def setUp(self):
         namespace = f"chart-{secrets.token_hex(3)}"
         self.cluster.make_namespace(namespace)
