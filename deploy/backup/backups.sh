@@ -2,6 +2,7 @@
 # Keeps the backups of Godwit in a repository of restic. The chart and the systemd unit both run
 # this script, and docs/operations/scheduled-backups.md explains its variables.
 #
+#   init                     creates the repository, unless it exists
 #   save                     makes a backup, uploads it, reads it back, and removes old ones
 #   list                     prints the snapshots of all names
 #   identify SNAPSHOT        prints its id, its cluster.id and its number of shards
@@ -19,43 +20,52 @@ fail() { printf '%s\n' "$*" >&2 && exit 1; }
 
 # Reading takes no lock, so it needs no right to write, and no stale lock holds up a restore.
 look() { timeout "$BACKUP_ANSWER_SECONDS" restic ${RESTIC_CACERT:+--cacert "$RESTIC_CACERT"} --no-lock "$@"; }
-dump() { restic ${RESTIC_CACERT:+--cacert "$RESTIC_CACERT"} --no-lock dump "$1" /godwit.backup; }
-write() { restic ${RESTIC_CACERT:+--cacert "$RESTIC_CACERT"} "$@"; }
+dump() { run --no-lock dump "$1" /godwit.backup; }
+run() { restic ${RESTIC_CACERT:+--cacert "$RESTIC_CACERT"} "$@"; }
 
-# Waits for the locks of others, and removes stale ones. The file `said` gets the output too.
-write_in_turn() {
+# Runs a command that needs a lock. It waits for the locks of others, and removes stale ones. The
+# file `said` gets the output too.
+in_turn() {
   give_up_at=$(($(date +%s) + BACKUP_LOCK_SECONDS)) pause=1
   while true; do
-    rm -f "$work/written"
-    { write "$@" 2>&1 && touch "$work/written"; } | tee "$work/said"
-    [ ! -e "$work/written" ] || return 0
+    rm -f "$work/succeeded"
+    { "$@" 2>&1 && touch "$work/succeeded"; } | tee "$work/said"
+    [ ! -e "$work/succeeded" ] || return 0
     grep -q 'repository is already locked' "$work/said" && [ "$(date +%s)" -lt "$give_up_at" ] || return 1
-    write unlock --quiet || return 1
+    run unlock --quiet || return 1
     sleep $pause
     pause=$((pause < 60 ? 2 * pause : pause))
   done
 }
 
-# Old versions of restic end with 1 at every error, and their `init` would overwrite a repository
-# that does not answer. So only the server's own word counts as its absence.
-open_repository() {
+# Old versions of restic end with 1 at every error, and their `init` does not tell a repository that
+# is absent from one that does not answer. So only the server's own word counts as its absence.
+has_repository() {
   look cat config >/dev/null 2>"$work/said" && return
   if [ $? != 10 ] && ! grep -q -e 'specified key does not exist' -e 'config: no such file' "$work/said"; then
     fail "$(cat "$work/said")
 The repository cannot be opened. Check its address, the bucket, the keys and the password."
   fi
-  [ "$1" = or-create ] || fail "There is no repository at that address."
-  write init || fail "The repository cannot be created."
+  return 1
+}
+
+open_repository() { has_repository || fail "There is no repository at that address."; }
+
+# No backup does this by itself, because two that began together would spoil each other's keys.
+init() {
+  has_repository || { run init && open_repository; } || fail "The repository cannot be created."
+  echo "The repository is ready."
 }
 
 # Writes the snapshots that fit the arguments to the file `snapshots`, the oldest first.
 find_snapshots() {
-  # restic passes over a snapshot that it cannot read, and that may be the newest.
-  if ! look snapshots --json "$@" >"$work/snapshots" 2>"$work/said" ||
-    grep -q -e 'could not load' -e 'failed to load' "$work/said"; then
-    fail "$(cat "$work/said")
+  # restic passes over a snapshot that it cannot read. That may be the newest, or one that was just removed.
+  for _ in 1 2 3; do
+    look snapshots --json "$@" >"$work/snapshots" 2>"$work/said" &&
+      ! grep -q -e 'could not load' -e 'failed to load' "$work/said" && return
+  done
+  fail "$(cat "$work/said")
 Not all snapshots can be read. \`restic check\` says more. A restore by id needs only that one."
-  fi
 }
 
 # Sets $snapshot to an id.
@@ -97,29 +107,32 @@ claim_name() {
   fi
 }
 
+# A new snapshot shares most of its data with old ones, and so it shares their damage. The lock
+# keeps others from moving that data meanwhile.
+read_back() { run dump "$1" /godwit.backup | cmp - "$work/godwit.backup"; }
+
 save() {
-  open_repository or-create
+  open_repository
   # A pipe would let restic save a cut backup. The file gets its name only when it is verified.
   ask_node backup "$work/godwit.backup" --token-file "${BACKUP_TOKEN_FILE:?}" ||
     fail "No backup was made, and nothing is uploaded."
   read_header "$work/godwit.backup" || fail "This script does not know the format of the backup."
   claim_name
-  (cd "$work" && write_in_turn backup --host "$BACKUP_NAME" --tag "$tags" godwit.backup) ||
+  (cd "$work" && in_turn run backup --host "$BACKUP_NAME" --tag "$tags" godwit.backup) ||
     fail "The upload has failed."
   snapshot=$(sed -n 's/^snapshot \([0-9a-f]*\) saved.*/\1/p' "$work/said")
-  # A new snapshot shares most of its data with old ones, and so it shares their damage.
-  dump "${snapshot:?}" | cmp - "$work/godwit.backup" ||
+  in_turn read_back "${snapshot:?}" ||
     fail "The snapshot $snapshot cannot be read back, so no old one is removed. Run \`restic check --read-data\`."
   rm "$work/godwit.backup"
   echo "The snapshot $snapshot of $BACKUP_NAME is stored, and was read back."
   # shellcheck disable=SC2086  # a list of flags
   [ -z "${BACKUP_KEEP:-}" ] ||
-    write_in_turn forget --host "$BACKUP_NAME" --tag godwit --group-by host --compact --prune $BACKUP_KEEP ||
+    in_turn run forget --host "$BACKUP_NAME" --tag godwit --group-by host --compact --prune $BACKUP_KEEP ||
     fail "The backup is stored, but old ones could not be removed."
 }
 
 identify() {
-  open_repository only
+  open_repository
   choose_snapshot "$1"
   dump "$snapshot" 2>"$work/said" | head -c 64 >"$work/header"
   read_header "$work/header" || fail "$(cat "$work/said")
@@ -129,15 +142,15 @@ The snapshot $snapshot is damaged, or no backup that this version knows."
 
 # This pipe is safe, because `godwit restore` keeps nothing of a backup that is cut off.
 restore() {
-  open_repository only
+  open_repository
   choose_snapshot "$1"
   shift
   dump "$snapshot" | godwit restore - --directory "$@" || fail "The snapshot $snapshot was not restored."
 }
 
 case ${1:-}/$# in
-  save/1 | list/1 | identify/2 | restore/[3-9]) ;;
-  *) echo "Usage: $0 save | list | identify SNAPSHOT | restore SNAPSHOT FOLDER [FLAG...]" >&2 && exit 2 ;;
+  init/1 | save/1 | list/1 | identify/2 | restore/[3-9]) ;;
+  *) echo "Usage: $0 init | save | list | identify SNAPSHOT | restore SNAPSHOT FOLDER [FLAG...]" >&2 && exit 2 ;;
 esac
 command -v restic >/dev/null || fail "restic is not installed."
 
@@ -154,6 +167,7 @@ trap 'exit 1' INT TERM
 export TMPDIR="$work" RESTIC_CACHE_DIR="$work/cache"
 
 case $1 in
+  init) init ;;
   save) save ;;
   list) look snapshots --tag godwit ;;
   identify) identify "$2" ;;

@@ -44,6 +44,9 @@ class BackupSite(MembersTest):
             "RESTIC_REPOSITORY": s3().repository(self.path), "RESTIC_CACERT": s3().ca_file,
             "BACKUP_FOLDER": self.folder / "scratch", "BACKUP_TOKEN_FILE": self.folder / "token"}
 
+    def init(self, exit_code=0, words="", **variables):
+        return self.finish(self.launch(SCRIPT, "init", **variables), exit_code, words)
+
     def make_alone(self):
         node = self.make_nodes(self.settings)[0]
         node.command = alone(node.command)

@@ -38,14 +38,20 @@ class CuttingRelay(http.server.BaseHTTPRequestHandler):
         pass
 
 
-class DebiansRestic(BackupSite):
+class WithRepository(BackupSite):
+    def setUp(self):
+        super().setUp()
+        self.init(words="(?s)created restic repository.*is ready")
+
+
+class DebiansRestic(WithRepository):
     def restore(self, snapshot, node, exit_code=0, words="", **variables):
         return self.finish(self.launch(SCRIPT, "restore", snapshot, node.folder, **variables), exit_code, words)
 
-    def test_the_first_backup_makes_the_repository_and_keys_that_only_read_restore_it(self):
+    def test_a_backup_is_encrypted_and_keys_that_only_read_restore_it(self):
         node = self.start_alone()
         data = Data(self, node)
-        said = self.save(node, words="(?s)created restic repository.*is stored, and was read back")
+        said = self.save(node, words="is stored, and was read back")
         cluster = re.search(r"cluster (\w+)", (node.folder / "FORMAT").read_text())[1]
         self.assertNotIn(cluster, said + self.finish(self.launch(SCRIPT, "list"), words="1 snapshots"))
         self.assertEqual(self.finish(self.launch(SCRIPT, "identify", "latest")).split(), [*self.snapshots(), cluster, "4"])
@@ -70,12 +76,25 @@ class DebiansRestic(BackupSite):
         self.assertEqual(self.snapshots(), untouched + made[1:])
         self.assertIn(untouched[0], self.finish(self.launch(SCRIPT, "identify", "latest", BACKUP_NAME="b/godwit")))
 
-    def test_a_repository_that_cannot_be_opened_is_not_made_anew(self):
-        node = self.start_alone()
-        self.restore("latest", self.make_alone(), 1, "There is no repository")
-        self.assertEqual(self.objects("keys"), [])
-        self.save(node)
-        before = self.objects("keys"), s3().read(f"{self.path}/config"), self.snapshots()
+    def test_clusters_that_share_a_repository_may_run_at_once(self):
+        nodes = {name: self.start_alone() for name in "abc"}
+        for _ in range(2):
+            for run in [self.begin_saving(node, BACKUP_NAME=name, BACKUP_KEEP="--keep-last=1", BACKUP_FOLDER=self.new_folder())
+                        for name, node in nodes.items()]:
+                self.finish(run)
+        self.assertEqual([len(self.snapshots(name)) for name in nodes], [1, 1, 1])
+        self.restic("check", "--read-data")
+
+    def test_no_backup_and_no_restore_creates_a_repository(self):
+        absent = {"RESTIC_REPOSITORY": s3().repository(f"{self.path}/absent")}
+        self.save(self.start_alone(), 1, "There is no repository", **absent)
+        self.restore("latest", self.make_alone(), 1, "There is no repository", **absent)
+        self.init(1, "cannot be created", **absent | READ_ONLY_KEYS)
+        self.assertEqual(self.objects("absent"), [])
+
+    def test_a_repository_that_exists_or_cannot_be_opened_is_not_made_anew(self):
+        before = self.objects("keys"), s3().read(f"{self.path}/config")
+        self.init()
         nobody = self.variables["RESTIC_REPOSITORY"].replace(f":{s3().port}/", f":{reserve_ports(1)[0]}/")
         no_bucket = self.variables["RESTIC_REPOSITORY"].replace("/backups/", "/misspelt/")
         briefly = {"BACKUP_ANSWER_SECONDS": "8"}  # Later versions try these again for a quarter of an hour.
@@ -85,9 +104,8 @@ class DebiansRestic(BackupSite):
                                  ({"RESTIC_REPOSITORY": no_bucket} | briefly, ""),
                                  ({"RESTIC_REPOSITORY": nobody} | briefly, "")):
             with self.subTest(variables):
-                self.save(node, 1, f"(?s){words}.*The repository cannot be opened", **variables)
-        self.assertEqual((self.objects("keys"), s3().read(f"{self.path}/config"), self.snapshots()), before)
-        self.assertEqual(node.metric("godwit_backups_total"), 1)
+                self.init(1, f"(?s){words}.*The repository cannot be opened", **variables)
+        self.assertEqual((self.objects("keys"), s3().read(f"{self.path}/config")), before)
 
     def test_a_server_that_stands_still_ends_the_run(self):
         node = self.start_alone()
@@ -96,7 +114,7 @@ class DebiansRestic(BackupSite):
             self.save(node, 1, "cannot be opened", BACKUP_ANSWER_SECONDS="2")
         finally:
             s3().process.send_signal(signal.SIGCONT)
-        self.assertEqual(self.objects("keys"), [])
+        self.assertEqual(node.metric("godwit_backups_total"), 0)
 
     def test_a_failed_upload_removes_nothing(self):
         node = self.start_alone()
@@ -183,7 +201,7 @@ class ChartsRestic(DebiansRestic):
         return from_conda(conda_tools.RESTIC, "restic")
 
 
-class Cluster(BackupSite):
+class Cluster(WithRepository):
     def test_an_empty_cluster_with_the_same_id_is_refused_and_a_restored_one_goes_on(self):
         nodes = self.start_nodes(self.settings)
         data = Data(self, nodes[0])

@@ -30,6 +30,10 @@ def pod_of(one):
     return one["spec"].get("jobTemplate", one)["spec"]["template"]
 
 
+def repository_job(manifest):
+    return next(one for one in manifest.all("Job") if one["metadata"]["name"].startswith("godwit-repository-"))
+
+
 def variables(container):
     return {one["name"]: one.get("value") for one in container["env"]}
 
@@ -54,6 +58,13 @@ class Rendering(unittest.TestCase):
     def test_only_turning_backups_on_restarts_the_pods(self):
         changed = {"schedule": "1 2 * * *", "suspend": True, "repository": "s3:b", "keep": {"last": 1}}
         self.assertEqual(render(backup=SCHEDULED).set, render(backup=SCHEDULED | changed).set)
+
+    def test_another_repository_gets_another_job_and_another_schedule_does_not(self):
+        first, later, elsewhere = (repository_job(render(backup=SCHEDULED | values))
+                                   for values in ({}, {"schedule": "@daily"}, {"repository": "s3:b"}))
+        self.assertEqual(first, later)
+        self.assertNotEqual(first["metadata"]["name"], elsewhere["metadata"]["name"])
+        self.assertNotIn("app", pod_of(first)["metadata"]["labels"])
 
     def test_its_pods_pass_the_network_policy_and_nothing_takes_them_for_nodes(self):
         manifest = render(**RESTORING | {"backup": SCHEDULED}, edge={"enabled": True}, metrics={"podMonitor": {"enabled": True}},
@@ -129,7 +140,9 @@ class Containers(BackupSite):
         """Returns the data, and the id of its cluster."""
         node = self.start_alone()
         data = Data(self, node)
-        [container] = pod_of(render(backup=self.backup | {"schedule": "@daily"}).find("CronJob"))["spec"]["containers"]
+        manifest = render(backup=self.backup | {"schedule": "@daily"})
+        [init], [container] = (pod_of(one)["spec"]["containers"] for one in (repository_job(manifest), manifest.find("CronJob")))
+        self.finish(self.begin(init))
         self.finish(self.begin(container, BACKUP_URL=f"http://{HOST}:{node.ports.http}"), words="(?s)mq/godwit is stored.*keep 24 latest")
         return data, re.search(r"cluster (\w+)", (node.folder / "FORMAT").read_text())[1]
 

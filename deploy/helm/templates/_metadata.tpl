@@ -21,7 +21,7 @@ a new chart alone restarts no pod.
       "app.kubernetes.io/instance" .root.Release.Name
       "app.kubernetes.io/component" (.component | default "broker")
       "app.kubernetes.io/part-of" "godwit" -}}
-  {{- if not (has .component (list "backup" "founding" "guard" "keygen" "restore" "test")) -}}
+  {{- if not (has .component (list "backup" "founding" "guard" "keygen" "repository" "restore" "test")) -}}
     {{- $own = merge $own (include "godwit.ownSelector" .root | fromYaml) -}}
   {{- end -}}
   {{- merge $own (.labels | default dict) (.root.Values.commonLabels | default dict) | toYaml -}}

@@ -85,6 +85,20 @@ volumeMounts:
   {{- end }}
 {{- end -}}
 
+{{/* Takes (list $ COMPONENT). The template of the pods of both Jobs begins with this. */}}
+{{- define "godwit.backupPodFields" -}}
+{{- with first . -}}
+metadata:
+  labels: {{- include "godwit.labels" (dict "root" . "component" (last $)) | nindent 4 }}
+  annotations: {{- toYaml .Values.hooks.podAnnotations | nindent 4 }}
+spec:
+  {{- include "godwit.commonPodFields" . | nindent 2 }}
+  serviceAccountName: {{ .Values.backup.serviceAccountName | default (include "godwit.serviceAccountName" .) | quote }}
+  automountServiceAccountToken: false
+  initContainers: {{- include "godwit.resticContainer" . | nindent 4 }}
+{{- end -}}
+{{- end -}}
+
 {{/* Takes (list $ SOURCE), where SOURCE is that of the scratch volume, or empty. */}}
 {{- define "godwit.backupsVolumes" -}}
 - {name: restic, emptyDir: {}}

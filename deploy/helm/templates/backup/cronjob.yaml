@@ -22,7 +22,6 @@
 {{- if ($backup.node).caSecretName }}
   {{- $mounts = append $mounts (dict "name" "node-ca" "mountPath" "/node-ca" "readOnly" true) }}
 {{- end }}
-{{- $labels := include "godwit.labels" (dict "root" . "component" "backup") }}
 apiVersion: batch/v1
 kind: CronJob
 {{ include "godwit.metadata" (dict "root" . "name" (include "godwit.cronJobName" .) "component" "backup") }}
@@ -38,21 +37,14 @@ spec:
   failedJobsHistoryLimit: 2
   jobTemplate:
     metadata:
-      labels: {{- $labels | nindent 8 }}
+      labels: {{- include "godwit.labels" (dict "root" . "component" "backup") | nindent 8 }}
     spec:
       # A backup fails if its node restarts meanwhile, as in a rollout.
       backoffLimit: 3
       activeDeadlineSeconds: {{ int $backup.deadlineSeconds }}
       template:
-        metadata:
-          labels: {{- $labels | nindent 12 }}
-          annotations: {{- toYaml .Values.hooks.podAnnotations | nindent 12 }}
-        spec:
-          {{- include "godwit.commonPodFields" . | nindent 10 }}
-          serviceAccountName: {{ $backup.serviceAccountName | default (include "godwit.serviceAccountName" .) | quote }}
-          automountServiceAccountToken: false
+        {{- include "godwit.backupPodFields" (list . "backup") | nindent 8 }}
           restartPolicy: Never
-          initContainers: {{- include "godwit.resticContainer" . | nindent 12 }}
           containers:
             - name: backup
               {{- include "godwit.backupsContainerFields" (dict "root" . "name" (include "godwit.backupName" .)
