@@ -32,6 +32,8 @@ ln -s pts/ptmx dev/ptmx
 pivot_root . host
 cd /
 umount --lazy /host
+# The credentials of a unit reach it only through shared mounts. These have no peer on the host.
+mount --make-rshared /
 
 # Only the journal runs, and no other service, hook or package source of the system.
 rm -rf /etc/systemd/system* /usr/local/lib/systemd /usr/lib/systemd/system-generators \

@@ -56,6 +56,8 @@ class Timer(unittest.TestCase):
         self.follow("With systemd")
         self.assertEqual(self.sh("stat -c %U:%a /etc/godwit/backup.env /etc/godwit/backup.token").split(), ["root:600"] * 2)
         self.sh(f"systemd-analyze security --offline=yes --threshold=20 {UNIT}")
+        self.sh("dpkg --remove godwit")
+        self.assertEqual(self.show("godwit-backup.timer", "ActiveState"), ["inactive"])
         self.install()
         self.assertEqual(self.show("godwit-backup.timer", "UnitFileState", "ActiveState"), ["enabled", "active"])
 
@@ -80,7 +82,6 @@ class Timer(unittest.TestCase):
         self.assertEqual(self.sh(f"{SESSION} -C 1 -W 30"), "42")
 
         self.sh("rm -r /var/lib/godwit.former; dpkg --purge godwit")
-        self.assertEqual(self.show("godwit-backup.timer", "ActiveState"), ["inactive"])
         self.assertEqual(self.sh("find /.layers -iname '*godwit*' ! -type c"), "")
 
 

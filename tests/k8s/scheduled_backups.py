@@ -123,7 +123,7 @@ class ScheduledBackups:
         self.assertIn("was read back", self.wait_for_next_scheduled_backup())
         self.expect_states()
 
-    def test_a_restore_that_fails_founds_no_empty_cluster(self):
+    def test_a_scheduled_backup_that_cannot_be_read_founds_no_empty_cluster(self):
         release, s3 = self.release, self.enterContext(S3Server(self.folder / "s3", ROUTER))
         self.prepare_namespace(s3)
         self.shell(blocks_of("On Kubernetes")[0])

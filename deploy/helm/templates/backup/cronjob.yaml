@@ -33,7 +33,7 @@ spec:
   suspend: {{ $backup.suspend | default false }}
   # A node makes one backup at a time.
   concurrencyPolicy: Forbid
-  successfulJobsHistoryLimit: 1
+  # Without a failed Job, its alert ends and its log is gone.
   failedJobsHistoryLimit: 2
   jobTemplate:
     metadata:
