@@ -18,7 +18,7 @@ VALUES = {"image": {"repository": REPOSITORY, "tag": CURRENT}, "resources": {"re
           "config": {"storage": {"shards": 8}}, "preStopSeconds": 0,
           "backup": {"image": {"repository": REPOSITORY, "tag": RESTIC}, "caSecretName": "s3-ca"}}
 DEVICES, MESSAGES = 40, 25
-METER = {"username": "meter", "password": b"a stored password"}
+METER = {"user_name": "meter", "password": b"a stored password"}
 
 
 class ScheduledBackups:
