@@ -333,8 +333,7 @@ class Causes(WatchedCluster):
             self.configure(node, {"http.tokens_file": tokens})
         self.start_well()
         token.write_text(run("token", str(tokens), "backup", "--role", "backup").stdout)
-        for node in self.nodes:
-            node.process.send_signal(signal.SIGHUP)
+        self.assertEqual(run("ctl", "config", "reload", "--directory", str(self.nodes[0].folder)).returncode, 0)
         self.expect_alert("GodwitBackupIsOld")
         made = run("backup", str(self.folder / "backup"), "--http", instance_of(self.nodes[1]), "--token-file", str(token))
         self.assertEqual(made.returncode, 0, made.stderr)

@@ -140,16 +140,18 @@ class ScheduledBackups:
         release.helm("uninstall")
 
         # The pods wait for this volume, so the repository breaks between the chart's check and the restore.
-        release.install(values | {"config.storage.shards": 16, "extraVolumes": [{"name": "go", "configMap": {"name": "go"}}],
+        release.install(values | {"replicaCount": 6, "config.storage.shards": 16,
+                                  "extraVolumes": [{"name": "go", "configMap": {"name": "go"}}],
                                   "extraVolumeMounts": [{"name": "go", "mountPath": "/go"}]})
         damaged = s3.names("godwit/snapshots")
         for path in damaged:
             s3.damage(path)
         release.kubectl("create", "configmap", "go")
         wait_until(lambda: "Not all snapshots can be read" in release.describe(), "the restore to fail", seconds=400)
-        wait_until(lambda: [(view.get("waits_for") or {}).get("reason") for view in release.views()] == [None, "silent", "silent"],
+        wait_until(lambda: [(view.get("waits_for") or {}).get("reason") for view in release.views()[:3]] == [None, "silent", "silent"],
                    "the other pods to wait for the first")
         for path in damaged:
             s3.damage(path)  # This flips the bit back.
-        release.wait_until_ready()
-        self.expect_message(2)
+        release.wait_until_ready(6)
+        release.wait_for_copies(3)
+        self.expect_message(5)
