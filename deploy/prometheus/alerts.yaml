@@ -396,7 +396,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} refuses publishes because a queue is full, so no subscriber gets them"
-          action: "`godwit ctl queues` finds the queue. Bring its client or target back, or raise its limits."
+          action: "`godwit ctl queues list` finds the queue. Bring its client or target back, or raise its limits."
       - alert: GodwitTenantNearQuota
         expr: max by (job, namespace, cluster, tenant) (godwit_tenant_quota_used_percent) >= 90
         for: 15m
