@@ -39,7 +39,7 @@ install_quietly() {
   [ "$ours" = no ] || as_root rm -f "$policy"
   if [ "$status" -eq 0 ] && [ -d /run/systemd/system ]; then
     local server
-    for server in containerd etcd-server mosquitto nats-server prometheus; do
+    for server in containerd etcd-server mosquitto nats-server prometheus prometheus-node-exporter; do
       case " $* " in *" $server "*) as_root systemctl disable -q "${server/etcd-server/etcd}" || true ;; esac
     done
   fi
