@@ -120,6 +120,7 @@ PROTOCOL_NAMES = (
     ("coap: path {}", "gateway/coap", r'Path = "(/[^"]+)"'),
     ("coap: refusal {} is {}.{}", "gateway/coap", r'\{"(\w+)",\s+([45])(\d\d),'),
     ("connector: header {}", "connector", r'"((?:[Gg]odwit|webhook)-[A-Za-z-]+)[":]'),
+    ("connector: header {}", "mqtt", r'kViaProperty = "([a-z-]+)"'),
     ("dead letter: property {}", "mqtt", r'"(godwit-dead-[a-z-]+)"'),
     ("stamp: property {}", "front/fanout", r'"(godwit-[a-z]+)"'),
     ("http: header {} of a request", "http", r'"(Idempotency-Key)"'),

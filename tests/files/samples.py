@@ -34,7 +34,7 @@ class Samples:
         self.signer = Signer()
         self.tokens = [run("token", str(folder / "tokens"), user, "--role", "all").stdout.strip() for user in USERS]
         for user in USERS:
-            run("token", str(folder / "backup-tokens"), user, "--role", "backup").check_returncode()
+            run("token", str(folder / "backup-tokens"), f"{user}-backups", "--role", "backup").check_returncode()
             run("passwd", str(folder / "passwords"), user, "--stdin", input_text=SECRET).check_returncode()
         self.good = {
             "ca": authority.certificate, "certificate": own.certificate, "key": own.key, "crl": authority.revocation_list(),
