@@ -1,21 +1,30 @@
 """With three voters and two dead nodes, a lost shard stops only what needs it (P-30 to P-32)."""
 
 import contextlib
+import http.client
 import json
 import time
 import unittest
 
 from kit import mqtt_packets as mqtt
 from kit.administration import HOSTILE, Admin, AdminOfCluster
-from kit.broker import run
+from kit.broker import DEADLINE_SECONDS, run
 from kit.members import KEPT, status_of, steer, with_settings
 from kit.outage import Outage
+from kit.reserved_ports import HOST
 from kit.small_disk import WANTS_HALF, SmallDisk
 
 UNAVAILABLE, QUOTA_EXCEEDED = 0x88, 0x97
 # Nodes rely on the routes of a shard without a majority only if they have run for some seconds.
 RUN_IN_SECONDS = 4
 ODD_FILTER = f"odd/+/{HOSTILE}"
+
+
+def readiness_of(node):
+    """Unlike `is_ready`, this does not take a slow answer for a no, and it tells the reason."""
+    with contextlib.closing(http.client.HTTPConnection(HOST, node.ports.http, timeout=DEADLINE_SECONDS)) as connection:
+        connection.request("GET", "/readyz")
+        return connection.getresponse().read().decode()
 
 
 class OutageTest(AdminOfCluster):
@@ -116,11 +125,11 @@ class LostShards(OutageTest):
         readiness = set()
 
         def is_back():
-            readiness.update(node.is_ready() for node in others)
+            readiness.update(map(readiness_of, others))
             return restarted.is_ready()
 
         self.wait(is_back, "the survivor to be ready again")
-        self.assertEqual(readiness, {True})
+        self.assertEqual(readiness, {"ok\n"})
         self.expect_shards("excluded", self.shards)
         for node in self.outage.survivors:
             self.expect_accepted(node, self.spared)
