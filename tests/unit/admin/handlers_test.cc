@@ -79,7 +79,8 @@ TEST_F(HandlersTest, cluster_lists_all_nodes_and_has_null_for_what_is_not_known)
             "{\"nodes\":[],\"version\":0,\"level\":0,\"rebalancing\":false,\"waits_for\":null,"
             "\"outage\":null,\"available_level\":null,\"next_level\":null,\"role\":\"storage\","
             "\"edge_nodes\":[],"
-            R"("copies":1,"is_spread":false,"failures_tolerated":null,"replicas_to_move":0})"
+            R"("copies":1,"is_spread":false,"failures_tolerated":null,"replicas_to_move":0,)"
+            R"("founded_at":0})"
             "\n");
   operations_.page.nodes = {{.node = 2,
                              .address = "mq-2.example:7000",
@@ -94,7 +95,8 @@ TEST_F(HandlersTest, cluster_lists_all_nodes_and_has_null_for_what_is_not_known)
             R"("replicas_held":0,"replicas_to_move":0,"shards":""}],)"
             R"("version":0,"level":0,"rebalancing":false,"waits_for":null,"outage":null,)"
             R"("available_level":null,"next_level":null,"role":"storage","edge_nodes":[],)"
-            R"("copies":1,"is_spread":false,"failures_tolerated":null,"replicas_to_move":0})"
+            R"("copies":1,"is_spread":false,"failures_tolerated":null,"replicas_to_move":0,)"
+            R"("founded_at":0})"
             "\n");
 }
 
@@ -114,7 +116,8 @@ TEST_F(HandlersTest, cluster_shows_ids_disks_copies_and_what_it_waits_for) {
             R"("version":2,"level":0,"rebalancing":false,)"
             R"("waits_for":{"reason":"silent","address":"b:1","detail":"Start it."},"outage":null,)"
             R"("available_level":null,"next_level":null,"role":"storage","edge_nodes":[],)"
-            R"("copies":1,"is_spread":false,"failures_tolerated":null,"replicas_to_move":0})"
+            R"("copies":1,"is_spread":false,"failures_tolerated":null,"replicas_to_move":0,)"
+            R"("founded_at":0})"
             "\n");
 }
 

@@ -110,13 +110,16 @@ TEST(ConfigChanges, the_table_says_what_is_reloadable) {
       names.push_back(option.name);
     }
   }
-  EXPECT_THAT(names, UnorderedElementsAre(
-                         "log.level", "log.format", "http.tokens_file", "access.password_file",
-                         "access.first_user", "access.rules_file", "access.allow_anonymous",
-                         "listener.tls.certificate_file", "listener.tls.key_file",
-                         "listener.tls.key_password", "listener.tls.client_ca_file",
-                         "listener.tls.crl_file", "tls.certificate.certificate_file",
-                         "tls.certificate.key_file", "tls.certificate.key_password"));
+  EXPECT_THAT(names,
+              UnorderedElementsAre("log.level", "log.format", "http.tokens_file",
+                                   "access.password_file", "access.first_user", "access.rules_file",
+                                   "access.allow_anonymous", "listener.tls.certificate_file",
+                                   "listener.tls.key_file", "listener.tls.key_password",
+                                   "listener.tls.client_ca_file", "listener.tls.crl_file",
+                                   "tls.certificate.certificate_file", "tls.certificate.key_file",
+                                   "tls.certificate.key_password", "http.backup_tokens_file",
+                                   "http.sign_on.header", "http.sign_on.roles.viewer",
+                                   "http.sign_on.roles.operator", "http.sign_on.roles.admin"));
 }
 
 }  // namespace
