@@ -72,7 +72,9 @@ class Reading {
 
 }  // namespace
 
-bool matches(const Permission& rule, const Subject& subject, mqtt::TopicName topic) {
+// This runs for each delivery. In its large batch the compiler would inline not even `substr`.
+[[gnu::flatten]] bool matches(const Permission& rule, const Subject& subject,
+                              mqtt::TopicName topic) {
   if (const PatternLevel& first = rule.pattern.front();
       first.kind == PatternLevel::Kind::kLiteral && !topic.text().starts_with(first.text)) {
     return false;  // Most rules end here.
