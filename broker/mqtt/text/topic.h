@@ -31,7 +31,7 @@ class TopicLevels {
   explicit TopicLevels(std::string_view text) : rest_(text) {}
 
   // Sets `level` to the next level. Returns false if there are no more levels. In a large batch the
-  // compiler would not inline it, which costs the matching of a rule a fifth more.
+  // compiler would not inline it.
   [[gnu::always_inline]] bool next(std::string_view& level) {
     if (done_) {
       return false;
