@@ -46,8 +46,9 @@ def choose(plan: Plan, options: argparse.Namespace) -> Selection:
 
 
 def show(plan: Plan, selection: Selection) -> None:
+    name_width, part_width = max(map(len, plan.stages)), max(map(len, plan.parts))
     for stage in (plan.stages[name] for name in selection):
-        print(f"{stage.name:14}{stage.part:9}{stage.about}")
+        print(f"{stage.name:{name_width}}  {stage.part:{part_width}}  {stage.about}")
 
 
 def prepare(plan: Plan, selection: Selection, jobs: int) -> None:

@@ -59,6 +59,12 @@ class Checkout(CopyOfDev):
         return [line.split()[0] for line in self.dev_test(*words, "--list").stdout.splitlines()]
 
 
+class Listing(Checkout):
+    def test_long_names_stay_apart(self):
+        self.plan(stage("a-stage-with-a-long-name", 'checks.one = "true"', part="a-long-part"))
+        self.assertEqual(self.dev_test("all", "--list").stdout.split()[:2], ["a-stage-with-a-long-name", "a-long-part"])
+
+
 class Changed(Checkout):
     def test_new_moved_and_unknown_files(self):
         self.write("room/deep/new.cc")
