@@ -16,9 +16,8 @@ constexpr const char* kClusterFooter =
 constexpr const char* kStatusFooter =
     "Asks one node for its page /cluster, and prints the members with their ids and disks, how far "
     "each has copied its replicas, how many shards have no leader, and what to do. Without a flag "
-    "it "
-    "asks localhost:9883, and then the node of the configuration. Over --http, only a token shows "
-    "the filters that lost shards block. Only --check gives the last two exit codes."
+    "it asks localhost:9883, and then the node of the configuration. Over --http, only a token "
+    "shows the filters that lost shards block. Only --check gives the last two exit codes."
     "\n\nExit codes: 0 done, 1 the node did not answer or the output could not be written, 2 the "
     "command line is wrong, 7 a node is down or not ready, 8 a shard has no leader.";
 constexpr const char* kRemoveFooter =
