@@ -298,7 +298,9 @@ void Front::tick(Turn& turn) {
   parts_->begin_next_turn(turn.now);
   parts_->advance_fanouts(turn.now);
   parts_->retained_home.tick(turn.now);
-  parts_->retained.advance(turn.now);
+  if (parts_->retained.has_work()) {
+    parts_->retained.advance(turn.now);
+  }
   parts_->history_cursors.advance(turn.now);
   parts_->event_publisher.advance(turn.now);
   parts_->take_own_mail(turn.now);

@@ -130,7 +130,7 @@ void RetainedQuota::hear(const PlaceAnswer& answer, Instant now) {
 
 // --- the line ------------------------------------------------------------------------------------
 
-void RetainedQuota::advance(Instant now) {
+void RetainedQuota::advance_line(Instant now) {
   if (phase_ == Phase::kLetsGo && now >= lets_go_until_) {
     clients_.erase(first_);  // The client has to ask again.
     phase_ = Phase::kIdle;

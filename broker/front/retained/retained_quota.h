@@ -73,7 +73,11 @@ class RetainedQuota {
   void caught_up();
 
   // Lets the next waiting publish proceed, if it is due.
-  void advance(Instant now);
+  void advance(Instant now) {
+    if (phase_ == Phase::kLetsGo || !line_.empty()) [[unlikely]] {
+      advance_line(now);
+    }
+  }
   [[nodiscard]] Instant next_deadline() const;
 
  private:
@@ -98,6 +102,7 @@ class RetainedQuota {
                                                 const mqtt::Frame& frame, Instant now) const;
   void ask_home(PlaceQuery& query, Instant now);
   bool take(const ConnectionId& id);
+  void advance_line(Instant now);
   void look();
   void leave_line();
   // Applies the reply of the topic's home to the first client in line.

@@ -35,7 +35,9 @@ WalkStep leave(std::string_view topic, std::size_t plus_end, std::string& target
 
 }  // namespace
 
-WalkStep walk_step(mqtt::TopicFilter filter, mqtt::TopicName topic, std::string& target) {
+// This runs for each message of a read. Its batch has used up the compiler's budget for inlining.
+[[gnu::flatten]] WalkStep walk_step(mqtt::TopicFilter filter, mqtt::TopicName topic,
+                                    std::string& target) {
   const std::string_view text = topic.text();
   mqtt::TopicLevels filter_levels = filter.levels();
   mqtt::TopicLevels topic_levels = topic.levels();

@@ -35,13 +35,10 @@ bool Takeovers::remembers_goodbye(const records::Fence& fence) {
 
 // A suspended connection may have a DISCONNECT in its socket, so its last turn comes when it
 // resumes.
-void Takeovers::advance() {
+void Takeovers::advance_fences() {
   // A DISCONNECT is forgotten when its Close is answered, which may be before the next drain ends.
   for (Heard& heard : delayed_) {
     heard.said_goodbye = heard.said_goodbye || remembers_goodbye(heard.fence);
-  }
-  if (heard_.empty() && suspended_.empty() && due_.empty()) {
-    return;
   }
   for (const Heard& heard : std::exchange(due_, {})) {
     const auto is_held = [this, heard] {

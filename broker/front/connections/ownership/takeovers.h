@@ -29,11 +29,16 @@ class Takeovers {
 
   void hear(ShardId shard, const records::Fence& fence);
   // Executes the fences of the previous turn. The front calls this at the end of each turn.
-  void advance();
+  void advance() {
+    if (has_waiting() || !suspended_.empty() || !delayed_.empty()) [[unlikely]] {
+      advance_fences();
+    }
+  }
   // Returns true if a fence needs a turn. It may have been heard after the tick of this one.
   [[nodiscard]] bool has_waiting() const { return !heard_.empty() || !due_.empty(); }
 
  private:
+  void advance_fences();
   // Returns the session of the fenced connection, or null if that connection has ended.
   [[nodiscard]] SessionSlot* former(const records::Fence& fence) const;
   struct Heard {
