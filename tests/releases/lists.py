@@ -42,6 +42,7 @@ class Cut:
     file: str
     text: str
     reason: str
+    instead: str = ""
 
 
 @dataclass(frozen=True)

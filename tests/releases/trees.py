@@ -18,7 +18,7 @@ def cut_out(tree: pathlib.Path, cut: Cut) -> None:
     text = file.read_text(encoding="utf-8") if file.is_file() else ""
     if text.count(cut.text) != 1:
         raise PlanError(f"{cut.file} of {', '.join(cut.releases)} must have this text once: {cut.text}")
-    file.write_text(text.replace(cut.text, ""), encoding="utf-8")
+    file.write_text(text.replace(cut.text, cut.instead), encoding="utf-8")
 
 
 def _unpack(commit: str, cuts: list[Cut], tree: pathlib.Path) -> None:
@@ -43,7 +43,7 @@ def _link(link: pathlib.Path, target: str) -> None:
 def tree_of(commit: str, cuts: list[Cut]) -> pathlib.Path:
     """Unpacks the tree again when its cuts have changed."""
     tree = FOLDER / commit
-    stamp, wanted = tree / "cuts.stamp", ascii([(each.file, each.text) for each in cuts])
+    stamp, wanted = tree / "cuts.stamp", ascii([(each.file, each.text, each.instead) for each in cuts])
     with locked(FOLDER):
         if not stamp.exists() or stamp.read_text(encoding="ascii") != wanted:
             _unpack(commit, cuts, tree)

@@ -74,6 +74,11 @@ class Cuts(PlantedTree):
         trees.cut_out(self.top, Cut(["0.1.0"], "page.md", "one ", "It hangs."))
         self.assertEqual((self.top / "page.md").read_text(encoding="utf-8"), "two two")
 
+    def test_another_text_may_take_its_place(self) -> None:
+        self.write("page.md", "one two")
+        trees.cut_out(self.top, Cut(["0.1.0"], "page.md", "one", "It hangs.", instead="three"))
+        self.assertEqual((self.top / "page.md").read_text(encoding="utf-8"), "three two")
+
 
 class Job(PlantedTree):
     def results(self, statuses: str, release: str = "0.1.0", folder: str = "clients", known: Difference = KNOWN) -> list[str]:
