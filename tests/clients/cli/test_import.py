@@ -119,16 +119,18 @@ def allowed_to_publish(client):
     return {topic for topic in TOPICS if client.publish(topic, b"x", qos=1) < 0x80}
 
 
-def heard(client):
-    """Returns the topics that arrived before the answer to a ping."""
-    client.send(mqtt.packet(mqtt.PINGREQ, 0, b""))
+def heard(client, awaited):
+    """Returns the topics that arrived before the answer to a ping. That could overtake what another thread sends, so it follows `awaited`."""
     topics = set()
+    while not topics.issuperset(awaited):
+        topics.add(client.expect(mqtt.PUBLISH).topic)
+    client.send(mqtt.packet(mqtt.PINGREQ, 0, b""))
     while (packet := client.receive()).kind == mqtt.PUBLISH:
         topics.add(packet.topic)
     return topics
 
 
-def rights(port):
+def rights(port, awaited):
     """Returns the topics that each user may publish to, and those that each gets from root."""
     found = {}
     with contextlib.ExitStack() as stack:
@@ -141,11 +143,11 @@ def rights(port):
                 client.subscribe("#", "$other/#")
         allowed_to_publish(clients["root"])
         for user, client in clients.items():
-            found[user, "hears"] = heard(client)
+            found[user, "hears"] = heard(client, awaited.get((user, "hears"), ()))
     return found
 
 
-def crossings(ports):
+def crossings(ports, awaited):
     """Returns what the client of each listener may publish, and who then hears what, at once or retained."""
     found = {}
     with contextlib.ExitStack() as stack:
@@ -158,9 +160,9 @@ def crossings(ports):
                 found[name, "publish"] = {topic for topic in (f"of/{name}", "full", "short", "site/b/in")
                                           if publisher.publish(topic, b"x", qos=1, retain=True) < 0x80}
         for name, client in clients.items():
-            found[name, "hears"] = heard(client)
+            found[name, "hears"] = heard(client, awaited.get((name, "hears"), ()))
             client.subscribe("of/+")
-            found[name, "retained"] = heard(client)
+            found[name, "retained"] = heard(client, awaited.get((name, "retained"), ()))
     return found
 
 
@@ -170,9 +172,9 @@ class Import(BrokerTest):
         theirs = original.start(("tcp", "ws", "tls")).ports
         try:
             certificate = original.authority.issue_client("anna")
-            expected = self.behaviour(theirs, original.authority, certificate)
+            expected = self.behaviour(theirs, original.authority, certificate, {})
             ours = self.start_imported(original.folder / "mosquitto.conf", theirs)
-            self.assertEqual(self.behaviour(ours, original.authority, certificate), expected)
+            self.assertEqual(self.behaviour(ours, original.authority, certificate, expected), expected)
         finally:
             self.assertEqual(original.stop(), [])
         self.assertIn("box-c/d/in", expected["c/d", "publish"])
@@ -182,14 +184,14 @@ class Import(BrokerTest):
         original = Mounted()
         theirs = original.start(tuple(Mounted.MOUNTS)).ports
         try:
-            expected = crossings(theirs)
+            expected = crossings(theirs, {})
             broker = self.imported_broker(original.folder / "mosquitto.conf", theirs)
         finally:
             self.assertEqual(original.stop(), [])
         for name, mount in Mounted.MOUNTS.items():
             for kind in ("hears", "retained"):  # Mosquitto 2.0.11 does not take the mount point off what it delivers.
                 expected[name, kind] = {topic.removeprefix(mount) for topic in expected[name, kind]}
-        self.assertEqual(crossings(dict(zip(Mounted.MOUNTS, broker.ports_of("tcp"), strict=True))), expected)
+        self.assertEqual(crossings(dict(zip(Mounted.MOUNTS, broker.ports_of("tcp"), strict=True)), expected), expected)
         self.assertEqual(expected["a", "hears"], {"of/a", "of/also_a", "short", "site/b/in"})
         self.assertLessEqual({"site a/of/a", "site/b/full"}, expected["whole", "hears"])
         self.assertEqual(expected["b", "retained"], {"of/b"})
@@ -212,8 +214,8 @@ class Import(BrokerTest):
         broker.start()
         return broker
 
-    def behaviour(self, ports, authority, certificate):
-        found = rights(ports["tcp"])
+    def behaviour(self, ports, authority, certificate, awaited):
+        found = rights(ports["tcp"], awaited)
         for user, password in (("anna", b"wrong"), ("stranger", b"right")):
             with RawClient(ports["tcp"]) as client:
                 found[user, "refused"] = log_in(client, "refused", user, password) >= 0x80
