@@ -303,6 +303,7 @@ void Front::tick(Turn& turn) {
   }
   parts_->history_cursors.advance(turn.now);
   parts_->event_publisher.advance(turn.now);
+  parts_->lifecycle.advance();
   parts_->take_own_mail(turn.now);
 }
 
@@ -319,7 +320,7 @@ void Front::check_leases(const Turn& turn) {
 Instant Front::next_deadline() const {
   if (parts_->long_fanouts.has_work() || parts_->retained.has_work() ||
       parts_->connect_flow.has_waiting() || parts_->takeovers.has_waiting() ||
-      parts_->mail_had_its_turn) {
+      parts_->pending_acks.has_answered() || parts_->mail_had_its_turn) {
     return Instant::min();
   }
   // This runs in every turn, and std::min would loop over a copy of the list.

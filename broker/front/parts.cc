@@ -55,8 +55,8 @@ Front::Parts::Parts(const FrontSettings& its_settings,
       subscribe_order(connections, pending_acks, wire),
       session_end({sessions, client_ids, subscriptions, delivery, shared, retained, link,
                    pending_acks, pending_retained, probe, events}),
-      lifecycle({settings, connections, client_ids, session_end, wire, link, probe, log, turn_time,
-                 events},
+      lifecycle({settings, connections, client_ids, session_end, wire, link, pending_acks, probe,
+                 log, turn_time, events},
                 metrics),
       session_start({settings, policy, sessions, subscriptions, shared, retained, long_fanouts,
                      lifecycle, timers, wire, probe, events}),
@@ -193,6 +193,7 @@ void Front::Parts::take_mail(Instant now) {
 void Front::Parts::let_go(Connection& connection) {
   wire.drop_output(connection);
   retained_quota.forget(connection);
+  lifecycle.forget(connection);
   history_readers.forget(connection);
   throttle.forget(connection);
   admission.forget(connection.id);

@@ -54,6 +54,7 @@ enum class Mutant : std::uint32_t {
   kFillsWidestParts = 749,    // A group's messages go to parts that some of its members are not in.
   kHistorySkipsAtRepeat = 753,  // A reader of a history loses a message when it repeats an ask.
   kMountSeemsChanged = 756,     // A tenant's session ends with its queue when it is resumed.
+  kClosesBeforeAnswers = 757,   // A refusal closes a client before its earlier PUBACKs.
 };
 
 }  // namespace godwit::front

@@ -3,10 +3,23 @@
 #include <string>
 
 #include "base/check.h"
+#include "base/telemetry/rare_branch.h"
+#include "broker/front/common/mutant.h"
 
 namespace godwit::front {
 
 using mqtt::ReasonCode;
+
+namespace {
+
+// Returns true if a publish of this open connection has no PUBACK or PUBREC yet.
+bool waits_for_answer(const Connection& connection) {
+  const InShard* in_shard = connection.slot()->in_shard.get();
+  return (connection.pending_acks != nullptr && connection.pending_acks->first != 0) ||
+         (in_shard != nullptr && in_shard->open_receives > 0);
+}
+
+}  // namespace
 
 Lifecycle::Lifecycle(const Needs& needs, MetricSheet& metrics)
     : needs_(needs),
@@ -75,6 +88,35 @@ void Lifecycle::disconnect(Connection& connection, ReasonCode reason,
   }
   detach(connection);
   finish(connection, reason);
+}
+
+void Lifecycle::disconnect_after_answers(Connection& connection, ReasonCode reason,
+                                         std::string_view explanation) {
+  after_answers_.emplace(connection.id, Ending{ClosedBy::kBroker, reason, explanation});
+  disconnect_if_answered(connection);
+  if (connection.is<Open>()) {
+    rare_branch<"a refusal waits for earlier replies">();
+    connection.reads_no_more = true;
+    needs_.pending_acks.hurry();
+  }
+}
+
+void Lifecycle::disconnect_if_answered(Connection& connection) {
+  if (!connection.is<Open>() ||
+      (waits_for_answer(connection) && !planted(Mutant::kClosesBeforeAnswers))) {
+    return;
+  }
+  if (const auto ending = after_answers_.extract(connection.id)) {
+    disconnect(connection, ending.mapped().reason, ending.mapped().detail);
+  }
+}
+
+void Lifecycle::disconnect_answered() {
+  for (const ConnectionId id : needs_.pending_acks.take_answered()) {
+    if (Connection* connection = needs_.connections.find(id)) {
+      disconnect_if_answered(*connection);
+    }
+  }
 }
 
 void Lifecycle::expire(Connection& connection) {

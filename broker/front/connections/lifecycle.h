@@ -11,6 +11,7 @@
 #include "base/telemetry/log.h"
 #include "broker/front/connections/session_end.h"
 #include "broker/front/delivery/wire.h"
+#include "broker/front/shards/pending_acks.h"
 #include "broker/front/state/client_events.h"
 #include "broker/front/state/closings.h"
 #include "broker/mqtt/types/error.h"
@@ -26,6 +27,7 @@ class Lifecycle {
     SessionEnd& session_end;
     Wire& wire;
     ShardLink& link;
+    PendingAcks& pending_acks;
     FrontProbe& probe;
     const Log& log;
     const Instant& now;  // The time of the current turn.
@@ -45,6 +47,19 @@ class Lifecycle {
   // closes. The session's shard publishes the will (MQTT-3.1.2-8).
   void disconnect(Connection& connection, mqtt::ReasonCode reason,
                   std::string_view explanation = {});
+  // Refuses a publish by ending the connection (P-6). Nothing more is read, but the client first
+  // gets the replies to its earlier publishes. It would otherwise resend those, and they could
+  // cause the same refusal on every connection. `explanation` must be a constant.
+  void disconnect_after_answers(Connection& connection, mqtt::ReasonCode reason,
+                                std::string_view explanation = {});
+  // Ends such a connection if it now has all those replies.
+  void disconnect_if_answered(Connection& connection);
+  // Does that for the clients that have got their last acknowledgement since the previous call.
+  void advance() {
+    if (needs_.pending_acks.has_answered()) [[unlikely]] {
+      disconnect_answered();
+    }
+  }
   // Disconnects a client with 0xA0, because its login has ended.
   void expire(Connection& connection);
   // Refuses a CONNECT because this server sends its clients elsewhere (section 4.11).
@@ -64,6 +79,8 @@ class Lifecycle {
   void farewell(records::ConnectionNumber number);
   // Handles a network connection that has failed or was closed by the peer.
   void lost(Connection& connection);
+  // Forgets a connection whose slot is freed.
+  void forget(const Connection& connection) { after_answers_.erase(connection.id); }
 
   // Ends a session because a new connection has its client id. The client gets 0x8E (MQTT-3.1.4-3).
   void take_over(SessionSlot& slot);
@@ -84,6 +101,7 @@ class Lifecycle {
     mqtt::ReasonCode reason;
     std::string_view detail = {};
   };
+  void disconnect_answered();
   // Remembers, traces and announces the end of a connection, which must still have its client id.
   void note(const Connection& connection, std::string_view client_id, const Ending& ending);
   // Ends the connection's session, or its wait for one.
@@ -101,6 +119,7 @@ class Lifecycle {
   Metric* expired_;
   // The server reference for each connection that is moved and waits for `farewell`.
   std::map<records::ConnectionNumber, std::string> moving_;
+  std::map<ConnectionId, Ending> after_answers_;
   Closings closings_;
   Closings refusals_;
   Bytes properties_;  // Scratch buffer of send_with.

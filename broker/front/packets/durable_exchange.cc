@@ -246,18 +246,17 @@ bool DurableExchange::is_awaited(const Connection& connection, mqtt::PacketId id
   return slot.session.received_qos2.contains(id) != released && slot.in_shard->unanswered.erase(id);
 }
 
-// The publishes before a refused one get their PUBRECs first. Otherwise a client that has more in
-// flight than a shard takes would resend the same on each connection. Later ones are refused
-// (P-22).
+// The shard also refuses the later publishes of a client for which it had no room (P-22).
 void DurableExchange::receive_ended(records::ConnectionNumber number, bool was_too_busy) {
   Connection* connection = needs_.connections.find(number);
   if (connection == nullptr || !connection->is<Open>()) {
     return;
   }
-  InShard& session = *connection->slot()->in_shard;
-  session.was_too_busy = session.was_too_busy || was_too_busy;
-  if (--session.open_receives == 0 && session.was_too_busy) {
-    needs_.lifecycle.disconnect(*connection, ReasonCode::kServerBusy);
+  --connection->slot()->in_shard->open_receives;
+  if (was_too_busy) {
+    needs_.lifecycle.disconnect_after_answers(*connection, ReasonCode::kServerBusy);
+  } else if (connection->reads_no_more) {
+    needs_.lifecycle.disconnect_if_answered(*connection);
   }
 }
 
@@ -311,7 +310,7 @@ void DurableExchange::send_pubrec(Connection& connection, mqtt::PacketId id) {
   if (refusal && closes(connection, refusal.mapped())) {
     if (is_refused) {
       rare_branch<"the shard does not know a resend at a limit">();
-      needs_.lifecycle.disconnect(connection, refusal.mapped());
+      needs_.lifecycle.disconnect_after_answers(connection, refusal.mapped());
       return;
     }
     rare_branch<"the shard knows a resend at a limit">();

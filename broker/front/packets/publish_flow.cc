@@ -126,8 +126,8 @@ void note_own_retained(const PublishFlow::Needs& needs, SessionSlot& slot,
     } else if (mqtt::is_v5(connection.version) || publish.qos == Qos::kAtMostOnce) {
       refuse(connection, publish, ReasonCode::kTopicNameInvalid);
     } else {  // MQTT 3.x has no error reply, and a success would be false.
-      needs_.lifecycle.disconnect(connection, ReasonCode::kTopicNameInvalid,
-                                  Delays::explain(asked.error()));
+      needs_.lifecycle.disconnect_after_answers(connection, ReasonCode::kTopicNameInvalid,
+                                                Delays::explain(asked.error()));
     }
     return;
   }
@@ -285,8 +285,8 @@ void PublishFlow::note_refusal(const Connection& connection, const mqtt::Publish
   }
   if (!mqtt::is_v5(connection.version) && reason == ReasonCode::kQuotaExceeded) {
     // MQTT 3.x has no error reply, and a success would be false. The client may reconnect to retry.
-    needs_.lifecycle.disconnect(connection, reason,
-                                is_queue_full ? kQueueIsFull : std::string_view());
+    needs_.lifecycle.disconnect_after_answers(connection, reason,
+                                              is_queue_full ? kQueueIsFull : std::string_view());
     return;
   }
   const bool is_for_shard = publish.qos == Qos::kExactlyOnce && connection.slot()->is_durable();

@@ -124,6 +124,9 @@ void PendingAcks::part_done(std::uint64_t number) {
   if (Connection* connection = connection_of(number)) {
     advance(*connection);
     PendingAckLine& line = *connection->pending_acks;
+    if (line.first == 0 && connection->reads_no_more) [[unlikely]] {
+      answered_.push_back(connection->id);
+    }
     if (line.first == 0 && line.held_back) {  // Resume even if other clients' publishes wait.
       held_back_.erase(connection->id);
       line.held_back = false;

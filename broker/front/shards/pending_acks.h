@@ -84,6 +84,10 @@ class PendingAcks {
   // Returns the connection that waits for the acknowledgement, or null if it is no longer open.
   [[nodiscard]] Connection* connection_of(std::uint64_t number);
 
+  // These tell which clients that are no longer read have got their last acknowledgement.
+  [[nodiscard]] bool has_answered() const { return !answered_.empty(); }
+  [[nodiscard]] std::vector<ConnectionId> take_answered() { return std::exchange(answered_, {}); }
+
   // Returns true if every publish of this front is safe or refused.
   [[nodiscard]] bool empty() const { return entries_.empty(); }
   // Returns true if a publish of a client waits, even of one that has disconnected.
@@ -123,6 +127,7 @@ class PendingAcks {
   std::uint64_t first_ = 1;  // The number of the first entry.
   std::size_t bytes_ = 0;
   std::set<ConnectionId> held_back_;
+  std::vector<ConnectionId> answered_;
   std::map<std::uint64_t, Report> reports_;  // Publishes of an operator, by number.
   WhenDone waiting_;
   bool is_hurried_ = false;

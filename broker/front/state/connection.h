@@ -133,8 +133,9 @@ struct Connection {
   // Input is paused for a drain or barrier. It is still read after a reset, and before a takeover.
   bool waits_for_drain : 1 = false;
   bool has_held_packet : 1 = false;  // A packet has waited for a drain, and is not read again yet.
-  bool is_stopped : 1 = false;       // The front stops, and reads nothing after the will.
   bool queue_refuses : 1 = false;    // The session was opened with QueueLimits::refuses.
+  // A close is due: the front stops, or has refused a publish (connections/lifecycle.h).
+  bool reads_no_more : 1 = false;
   // Nothing more is sent: the client has sent DISCONNECT (MQTT-3.14.4-1), or another connection
   // owns the session (P-9).
   bool silenced = false;
@@ -180,8 +181,8 @@ struct Connection {
   [[nodiscard]] bool delays_takeover() const { return waits_for_drain || has_held_packet; }
   // Returns true if the broker has paused the input. The keep alive does not expire meanwhile.
   [[nodiscard]] bool is_held_back() const {
-    return waits_for_retained || waits_for_drain || is_stopped || waits_for_rate || fanning_out ||
-           waits_for_shards || is_suspended || waits_for_disk();
+    return waits_for_retained || waits_for_drain || reads_no_more || waits_for_rate ||
+           fanning_out || waits_for_shards || is_suspended || waits_for_disk();
   }
   // Returns the session, or null if the connection is not open.
   [[nodiscard]] SessionSlot* slot() const {

@@ -55,9 +55,7 @@ struct InShard {
   bool is_renewed = false;  // The login is newer than that in the Open of a registered client.
   // If false, the client's DISCONNECT has discarded the will, so the shard drops it too (P-5).
   bool keeps_will = true;
-  // The shard had no room for a QoS 2 publish, so the connection ends when all have their outcome.
-  bool was_too_busy = false;
-  std::uint32_t open_receives = 0;  // So many such requests have no outcome yet.
+  std::uint32_t open_receives = 0;  // So many QoS 2 publishes have no outcome yet.
   // A copy of the will that the shard holds. Connected subscribers get it when this process stops.
   std::optional<ArmedWill> will;
   // Another connection owns the session, so the front sends no more commands for it.

@@ -4,6 +4,7 @@ import random
 import shutil
 import time
 import unittest
+from unittest import mock
 
 from connectors.traffic import Publisher
 from kit import amqp, coap
@@ -140,6 +141,33 @@ class FullQueues(MembersTest):
         old.expect(mqtt.PUBACK)
         reader = self.connected(node, "tiny", **KEPT)
         self.assertEqual([reader.receive_message().payload for _ in range(2)], [b"", b"old"])
+
+    def check_answers_before_a_close(self, count):
+        node = self.start_with_tables(count)[-1]
+        self.connected(node, "tiny", "t", **KEPT).disconnect()
+        reader = self.connected(node, "reader", "free", **KEPT)
+        filler = self.connected(node, "")
+        self.wait(lambda: filler.publish("t", qos=1) == QUOTA_EXCEEDED, "a full queue")
+        for earlier, answer in ((1, mqtt.PUBACK), (2, mqtt.PUBREC)):
+            for refused, dup in ((1, False), (2, False), (2, True)):
+                with self.subTest(earlier=earlier, refused=refused, dup=dup):
+                    old = self.connected(node, f"old{earlier}{refused}{dup}", version=mqtt.V311, clean=False)
+                    burst = []
+                    with mock.patch.object(old, "send", burst.append):  # One write is read in one turn.
+                        numbers = [old.send_publish("free", b"before", qos=earlier) for _ in range(3)]
+                        old.send_publish("t", qos=refused, dup=dup)
+                        old.send_publish("free", b"after", qos=1)
+                    old.send(b"".join(burst))
+                    self.assertEqual([(one.kind, one.packet_id) for one in old.expect_closed()],
+                                     [(answer, number) for number in numbers])
+        filler.publish("free", b"end", qos=1)
+        self.assertCountEqual([reader.receive_message().payload for _ in range(19)], [b"before"] * 18 + [b"end"])
+
+    def test_a_node_closes_a_refused_client_after_the_answers_to_its_earlier_publishes(self):
+        self.check_answers_before_a_close(1)
+
+    def test_so_does_a_cluster(self):
+        self.check_answers_before_a_close(3)
 
     def test_no_queue_stops_topics_that_its_client_may_not_see(self):
         [node] = self.start_with_tables(1, "allow everyone any own/#\n")

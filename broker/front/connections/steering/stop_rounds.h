@@ -61,7 +61,7 @@ class StopRounds {
   }
   void close_clients(bool with_open) {
     connections_.for_each([&](Connection& connection) {
-      connection.is_stopped = true;
+      connection.reads_no_more = true;
       if (connection.has_client() && (with_open || !connection.is<Open>())) {
         lifecycle_.stop(connection, server_reference_);
       }
