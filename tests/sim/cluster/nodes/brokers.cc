@@ -20,6 +20,14 @@ void add_dropped(const Machine& machine, std::map<std::string, std::size_t>& sum
   }
 }
 
+void pass_time(Machine& machine, Duration time) {
+  machine.clock += time;
+  if (machine.runs()) {
+    machine.node->pass_time(time);
+    machine.kit().be_at(machine.clock);
+  }
+}
+
 }  // namespace
 
 Brokers::Brokers(const Script& script, History& history, const sim::Trace& trace,
@@ -60,11 +68,8 @@ void Brokers::tick() {
     // Leases allow for a tenth, so a drifting clock is 4 % fast or slow.
     const Duration drift = machine.drifts > 0 ? plan_.tick / 25 : Duration();
     const Duration time = plan_.tick + ((machine.place + plan_.seed) % 2 == 0 ? drift : -drift);
-    machine.clock += time;
-    if (machine.runs()) {
-      machine.node->pass_time(time);
-      machine.kit().be_at(machine.clock);
-    } else if (machine.is_wanted && machine.down == 0) {
+    pass_time(machine, time);
+    if (!machine.runs() && machine.is_wanted && machine.down == 0) {
       start(machine);
     }
   }
@@ -234,7 +239,15 @@ void Brokers::start(Machine& machine) {
   }
   machine.removed_as.reset();
   history_.was_alone = history_.was_alone || !machine.disk.is_clustered();
-  machine.clock = machine.node->now();
+  // A node alone goes through its whole start at once. That time passes for everybody.
+  const Duration start_time = machine.node->now() - machine.clock;
+  history_.now += start_time;
+  for (Machine& other : all_) {
+    if (&other != &machine && start_time > Duration()) {
+      pass_time(other, start_time);
+    }
+  }
+  machine.clock += start_time;
   use_grants(*machine.node);
   machine.node->shards().leave_commits_to_caller();
   machine.node->shards().wake();
