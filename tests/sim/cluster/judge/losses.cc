@@ -140,17 +140,21 @@ class Losses {
     path = may_be_stored || message.is_will ? kAll : path;
     return outcome_.excuses(Excuse::kLostAtQos0,
                             history_.feels(Trouble::kFault | Trouble::kNoLeader, period, path)) ||
-           (may_be_stored && may_miss_stored(session, message, {period.from}));
+           (may_be_stored ? may_miss_stored(session, message, {period.from})
+                          : is_will_without_room(message, period));
   }
 
   bool may_miss_stored(const Session& session, const Message& message, Period period) {
     // A will takes its count only if nothing else explains it.
-    return may_miss_accepted(session, message, period) ||
-           outcome_.excuses(
-               Excuse::kWillWithoutRoom,
-               message.is_will && history_.feels(Trouble::kFullDisk, period) &&
-                   has_refusing_receiver(message) && !delivered_.contains(&message) &&
-                   (!counted_wills_.insert(&message).second || take_count("queue_full")));
+    return may_miss_accepted(session, message, period) || is_will_without_room(message, period);
+  }
+
+  bool is_will_without_room(const Message& message, Period period) {
+    return outcome_.excuses(
+        Excuse::kWillWithoutRoom,
+        message.is_will && history_.feels(Trouble::kFullDisk, period) &&
+            has_refusing_receiver(message) && !delivered_.contains(&message) &&
+            (!counted_wills_.insert(&message).second || take_count("queue_full")));
   }
 
   bool may_miss_accepted(const Session& session, const Message& message, Period period) {
