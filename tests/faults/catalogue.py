@@ -79,7 +79,8 @@ ROWS = (
         queue_limits.FullQueues, cycles=1, long=1, long_story=queue_limits.TenThousandFullQueues),
     Row("R45", "many subscribers want all retained messages at once", retained.AllRetained,
         cycles=1, long=1, long_story=retained.MillionRetained, state="reduced",
-        reason="a hundred thousand for twenty; a million for a hundred (--long) was not run yet"),
+        reason="a hundred thousand for twenty fail, because the p99 of the others rises from 0.1 to "
+               "0.4 ms, which is more than twice; a million for a hundred (--long) was not run yet"),
     Row("R49", "sessions and messages by the ten thousand end in the same second",
         expiry.MassExpiry, cycles=2, long=2, long_story=expiry.LargerExpiry, state="reduced",
         reason="twenty thousand; a hundred thousand (--long) were not held yet"),

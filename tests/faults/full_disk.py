@@ -43,10 +43,9 @@ class FullDisk(Story):
 
     def cycle(self, stage: Scene, number: int) -> Cycle:
         left = 0 if number % 2 == 0 else LEFT_SHARE
-        if left == 0:
-            # After a full disk, the broker recreates the ballast as soon as there is space.
-            ballast = stage.broker.directory / "data" / "ballast"
-            stage.wait_until(ballast.exists, "the ballast")
+        # After a full disk, the broker recreates the ballast when there is space. Any cycle may
+        # need it, because a fast broker uses up the share before its next check.
+        stage.wait_until((stage.broker.directory / "data" / "ballast").exists, "the ballast")
         result = stage.struck(lambda: self._crowd(stage, left), LOAD_LASTS)
         broker = stage.broker
         if result["died"]:

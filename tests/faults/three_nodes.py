@@ -3,7 +3,7 @@
 import contextlib
 import time
 
-from bench.harness.cluster import Cluster
+from bench.harness.cluster import SETTINGS, Cluster
 from faults.cycle import Cycle, judged
 from faults.kill9 import LOAD_LASTS
 from faults.scene import Scene
@@ -12,6 +12,8 @@ from faults.story import Story, durable
 # A lost node owns its sessions until its lease expires, and an election may come first.
 BACK_SECONDS = 10
 SILENCE_SECONDS = 15
+# On a fast machine an offline subscriber gets more than a queue holds by default.
+LONG_QUEUES = ["--set", "limits.queue_messages_max=100000000", "--set", "limits.queue_bytes_max=64GiB"]
 
 
 class AllAtOne(Cluster):
@@ -30,7 +32,7 @@ class OneOfThree(Story):
                 place = stack.enter_context(self.place())
                 journal = stack.enter_context(durable.journal())
                 cluster = stack.enter_context(
-                    AllAtOne(self.spec, self.programs, self._ports, place))
+                    AllAtOne(self.spec, self.programs, self._ports, place, settings=SETTINGS + LONG_QUEUES))
                 yield from self._in_one_directory(cluster, journal)
 
     def cycle(self, stage: Scene, number: int) -> Cycle:
