@@ -64,8 +64,9 @@ def start_mosquitto(stack: Stack, in_flight: int, more: str = "") -> tuple[int, 
     """Returns the process id and the port."""
     port, = reserve_ports(1)
     file = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="godwit-bench-")), "mosquitto.conf")
+    # At max_queued_messages Mosquitto drops what it has acknowledged. A fast run of its bridge reaches 100,000.
     file.write_text(f"listener {port} {HOST}\nallow_anonymous true\nlog_dest none\nset_tcp_nodelay true\n"
-                    f"max_queued_messages 100000\nmax_inflight_messages {in_flight}\n{more}")
+                    f"max_queued_messages 10000000\nmax_inflight_messages {in_flight}\n{more}")
     process = stack.enter_context(subprocess.Popen([shutil.which("mosquitto") or "/usr/sbin/mosquitto", "-c", str(file)]))
     stack.callback(process.kill)
 
