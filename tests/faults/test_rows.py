@@ -18,6 +18,9 @@ GODWIT = programs.find_godwit(os.environ.get("GODWIT_BIN"))
 JOURNAL_GROWS = 200_000
 DEADLINE_SECONDS = 30
 AT_A_TIME = 2
+# Of so many kills of the clients, two must leave something to repeat. Rarely, one comes when they
+# have acknowledged everything and have not yet sent their next publishes.
+KILLS_MAX = 8
 
 
 def places() -> dict:
@@ -77,14 +80,16 @@ class Godwit(unittest.TestCase):
         broker = Broker(spec, places(), PortSource(), settle_seconds=0)
         with broker, durable.journal() as journal:
             load = measure.Load(places()["@LOAD@"], broker)
-            for _ in range(2):
+            repeats = []
+            while sum(count > 0 for count in repeats) < 2:
+                self.assertLess(len(repeats), KILLS_MAX, f"too few kills caused repeats: {repeats}")
                 traffic = load.start(mode="durable", online=2, journal=journal, **clients)
                 self.assertIn("measuring", traffic.stdout.readline())
                 wait_for_growth(journal, os.path.getsize(journal))
                 measure.end(traffic)
                 result = load.run(mode="drain", journal=journal, **clients)
                 self.assertEqual(result["faults"], {})
-                self.assertGreater(result["repeats"], 0)
+                repeats.append(result["repeats"])
         self.assertEqual(broker.bad_end, "")
 
 
