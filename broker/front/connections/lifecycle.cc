@@ -15,7 +15,7 @@ namespace {
 // Returns true if a publish of this open connection has no PUBACK or PUBREC yet.
 bool waits_for_answer(const Connection& connection) {
   const InShard* in_shard = connection.slot()->in_shard.get();
-  return (connection.pending_acks != nullptr && connection.pending_acks->first != 0) ||
+  return connection.first_pending_ack() != 0 ||
          (in_shard != nullptr && in_shard->open_receives > 0);
 }
 

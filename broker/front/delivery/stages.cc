@@ -122,7 +122,7 @@ std::unique_ptr<session::Span> Stages::begin_span(session::Span::Kind kind,
 bool Stages::is_acknowledged(const Connection& publisher, const Timed& timed) {
   const SessionSlot* slot = publisher.slot();
   // A client gets its acknowledgements in order, so only the first that waits has to be looked at.
-  const std::uint64_t first = publisher.pending_acks == nullptr ? 0 : publisher.pending_acks->first;
+  const std::uint64_t first = publisher.first_pending_ack();
   return slot != nullptr && !publisher.fanning_out &&
          (first == 0 || first >= timed.next_pending_ack) &&
          (slot->in_shard == nullptr || !slot->in_shard->unanswered.contains(timed.packet_id));

@@ -84,8 +84,7 @@ bool LargePublishes::is_over(const InProgress& publish, Instant now) const {
   if (connection == nullptr || !connection->is<Open>() || now >= publish.since + kOverdue) {
     return true;
   }
-  const std::uint64_t oldest =
-      connection->pending_acks == nullptr ? 0 : connection->pending_acks->first;
+  const std::uint64_t oldest = connection->first_pending_ack();
   const InShard* session = connection->slot()->in_shard.get();
   const bool is_owed = (oldest != 0 && oldest <= publish.pending_ack) ||
                        (session != nullptr && session->unanswered.contains(publish.packet_id));

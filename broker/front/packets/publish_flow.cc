@@ -290,7 +290,7 @@ void PublishFlow::note_refusal(const Connection& connection, const mqtt::Publish
     return;
   }
   const bool is_for_shard = publish.qos == Qos::kExactlyOnce && connection.slot()->is_durable();
-  const bool would_wait = connection.pending_acks != nullptr && connection.pending_acks->first != 0;
+  const bool would_wait = connection.first_pending_ack() != 0;
   if (is_for_shard && (publish.dup || would_wait || needs_.durable.has_unanswered(connection))) {
     // MQTT-4.6.0-3: the refusal keeps its place among the PUBRECs that come from the shard.
     needs_.durable.refuse(connection, publish.packet_id, reason);

@@ -27,8 +27,7 @@ constexpr std::size_t kEarlyEntryBytes = 64;
 }  // namespace
 
 std::uint64_t PendingAcks::add(Connection& connection, const PendingAck& pending_ack) {
-  if (pending_ack.parts == 0 &&
-      (connection.pending_acks == nullptr || connection.pending_acks->first == 0)) {
+  if (pending_ack.parts == 0 && connection.first_pending_ack() == 0) {
     tell(connection, pending_ack);
     return 0;
   }
@@ -110,7 +109,7 @@ Connection* PendingAcks::connection_of(std::uint64_t number) {
 }
 
 bool PendingAcks::waits(const Connection& connection, mqtt::PacketId packet_id) {
-  std::uint64_t number = connection.pending_acks == nullptr ? 0 : connection.pending_acks->first;
+  std::uint64_t number = connection.first_pending_ack();
   while (number != 0 && at(number).pending_ack.packet_id != packet_id) {
     number = at(number).next;
   }

@@ -174,6 +174,10 @@ struct Connection {
   // turn, or for its own long fan-out. The input resumes by itself within a few turns, so the
   // caller keeps the received bytes even if the peer has gone.
   [[nodiscard]] bool waits_for_turn() const { return (fanning_out || had_its_turn) && is<Open>(); }
+  // Returns the number of the oldest acknowledgement that the client waits for; 0 means none.
+  [[nodiscard]] std::uint64_t first_pending_ack() const {
+    return pending_acks == nullptr ? 0 : pending_acks->first;
+  }
   // Returns true if input is paused because too many of the client's publishes are not safe yet.
   [[nodiscard]] bool waits_for_disk() const {
     return pending_acks != nullptr && pending_acks->held_back;
