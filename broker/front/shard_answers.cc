@@ -290,14 +290,20 @@ bool hand_out(Parts& parts, const records::ForNode& message, Instant published, 
   mqtt::Publish publish = to_publish(record, std::chrono::milliseconds(0));
   const auto publisher =
       planted(Mutant::kForgetsWhoPublished) ? 0 : static_cast<std::uint32_t>(record.publisher);
-  if (record.is_for_groups_only) {
+  const bool has_expired = record.is_for_groups_only && record.groups.empty();  // See grow_older.
+  if (record.is_for_groups_only && (!has_expired || planted(Mutant::kExpiresUncounted))) {
     record.groups.for_each([&](records::GroupId group) {
       parts.shared.bring({group.value(), record.tenant, publish, publisher, message.hand_ons}, now);
     });
     confirm(parts, message);
     return true;
   }
-  parts.shards.stamps().saw(record);
+  if (has_expired) {
+    rare_branch<"a message expires on its way to a node">();
+    publish.retain = false;  // It has lost its payload, but removes no retained message.
+  } else {
+    parts.shards.stamps().saw(record);
+  }
   if (planted(Mutant::kGivesLessThanPromised)) {
     publish.qos = mqtt::Qos::kAtMostOnce;
   }
@@ -312,7 +318,8 @@ bool hand_out(Parts& parts, const records::ForNode& message, Instant published, 
                                         .ticket = {.whom = FanoutTicket::For::kShard},
                                         .is_in_shards = true,
                                         .named = &record.groups,
-                                        .is_for_groups = !parts.link.is_clustered()});
+                                        .is_for_groups = !parts.link.is_clustered(),
+                                        .has_expired = has_expired});
   if (result.done) {
     confirm(parts, message);
   }

@@ -55,6 +55,7 @@ enum class Mutant : std::uint32_t {
   kHistorySkipsAtRepeat = 753,  // A reader of a history loses a message when it repeats an ask.
   kMountSeemsChanged = 756,     // A tenant's session ends with its queue when it is resumed.
   kClosesBeforeAnswers = 757,   // A refusal closes a client before its earlier PUBACKs.
+  kExpiresUncounted = 758,      // A message that expires on its way to a node is not counted.
 };
 
 }  // namespace godwit::front

@@ -38,6 +38,7 @@ constexpr std::uint8_t kShared = 0x08;  // A ShareTarget follows the head.
 constexpr std::uint8_t kForGroups = 0x10;
 constexpr std::uint8_t kInShards = 0x20;
 constexpr std::uint8_t kVersioned = 0x40;  // The retained version follows the packet.
+constexpr std::uint8_t kHasExpired = 0x80;
 
 std::uint8_t flags_of(const MailedPublish& mailed) {
   unsigned flags = mailed.publish.message_expiry_interval ? kExpires : 0U;
@@ -46,6 +47,7 @@ std::uint8_t flags_of(const MailedPublish& mailed) {
   flags |= mailed.share ? kShared : 0U;
   flags |= mailed.is_for_groups ? kForGroups : 0U;
   flags |= mailed.is_in_shards ? kInShards : 0U;
+  flags |= mailed.has_expired ? kHasExpired : 0U;
   flags |= mailed.publish.retained_version != 0 ? kVersioned : 0U;
   return static_cast<std::uint8_t>(flags);
 }
@@ -166,6 +168,7 @@ bool RecordWalk::next(MailedPublish& mailed) {
   mailed.retain = (head.flags & kRetain) != 0;
   mailed.is_for_groups = (head.flags & kForGroups) != 0;
   mailed.is_in_shards = (head.flags & kInShards) != 0;
+  mailed.has_expired = (head.flags & kHasExpired) != 0;
   mailed.received = Instant(Duration(head.received_ns));
   mailed.published = Instant(Duration(head.published_ns));
   mailed.version = head.version;

@@ -54,7 +54,8 @@ struct MailedPublish {
   Instant published = kNever;  // As PublishSource::published.
   std::optional<ShareTarget> share;
   bool is_for_groups = true;  // False: only for sessions.
-  bool is_in_shards = false;  // As in PublishSource.
+  bool is_in_shards = false;  // This field and the next are those of PublishSource.
+  bool has_expired = false;
   // These groups get the message in their shards or at other nodes.
   records::GroupList named = {};
   mqtt::Publish publish;

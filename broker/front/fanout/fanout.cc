@@ -96,7 +96,8 @@ const mqtt::Publish* Fanout::to_retain(const mqtt::Publish& publish, const Publi
                              .published = mailed.published,
                              .ticket = {.whom = FanoutTicket::For::kMail},
                              .is_in_shards = mailed.is_in_shards,
-                             .is_for_groups = mailed.is_for_groups};
+                             .is_for_groups = mailed.is_for_groups,
+                             .has_expired = mailed.has_expired};
   const bool done = !mailed.deliver || deliver_locally(mailed.publish, source, mailed.named);
   if (mailed.retain) {
     needs_.retained.set(mailed.tenant, mailed.publish, mailed.received);
@@ -120,9 +121,15 @@ bool Fanout::deliver_locally(const mqtt::Publish& publish, const PublishSource& 
   }
   if (groups_match && source.is_for_groups) {
     for (const routing::Subscriber group : receivers_.groups()) {
-      needs_.groups.publish(group, {source.share_hash(needs_.settings), source.is_in_shards}, named,
-                            layouts_);
+      needs_.groups.publish(
+          group, {source.share_hash(needs_.settings), source.is_in_shards, source.has_expired},
+          named, layouts_);
     }
+  }
+  if (source.has_expired) [[unlikely]] {
+    // The record no longer has its QoS. Apart from wills, only QoS 1 and 2 wait in outboxes.
+    needs_.long_fanouts.drop_expired(receivers_, mqtt::Qos::kAtLeastOnce);
+    return true;
   }
   if (needs_.long_fanouts.is_long(receivers_, publish.topic)) {
     needs_.long_fanouts.add(receivers_, layouts_.message(), source.ticket);
@@ -150,6 +157,7 @@ bool Fanout::deliver_locally(const mqtt::Publish& publish, const PublishSource& 
                        .published = source.published,
                        .is_for_groups = source.is_for_groups,
                        .is_in_shards = source.is_in_shards,
+                       .has_expired = source.has_expired,
                        .named = named,
                        .publish = publish};
   if (source.frame != nullptr) {

@@ -28,8 +28,7 @@ namespace godwit::front {
   // MQTT-3.3.2-5: an expired message is dropped. E-076: a message with an expiry interval of 0
   // still goes to every receiver that can take it at once.
   if (oldest.message->expired(now) && oldest.message->expiry_interval_seconds() != 0U) {
-    probe_->message_dropped(DropReason::kExpired,
-                            static_cast<std::int64_t>(oldest.receivers.left()));
+    drop_expired(oldest.receivers, oldest.message->qos());
     return end_oldest();
   }
   layouts_.begin(oldest.message, oldest.receivers.size(), now);
@@ -52,6 +51,18 @@ FanoutTicket LongFanouts::end_oldest() {
   waiting_.pop_front();
   ++done_;
   return ticket;
+}
+
+[[gnu::cold, gnu::noinline]] void LongFanouts::drop_expired(Receivers& receivers,
+                                                            mqtt::Qos published) {
+  std::int64_t count = 0;
+  for (Receiver receiver; receivers.next(receiver);) {
+    const SessionSlot* slot = sessions_->find(receiver.subscriber, receiver.generation);
+    if (slot != nullptr && !comes_from_shard(*slot, published, receiver.bits.granted_qos())) {
+      ++count;
+    }
+  }
+  probe_->message_dropped(DropReason::kExpired, count);
 }
 
 void LongFanouts::deliver(const Receiver& receiver, PublishLayouts& layouts) {

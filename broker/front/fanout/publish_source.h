@@ -35,6 +35,8 @@ struct PublishSource {
   // If false, the message is delivered but not retained (retained/retained_quota.h). Wills always
   // have a place.
   bool has_place = true;
+  // The message has expired on its way from a shard. Each of its receivers only counts a drop.
+  bool has_expired = false;
 
   [[nodiscard]] records::Author author() const {
     const InShard* its = publisher == nullptr ? nullptr : publisher->in_shard.get();

@@ -72,8 +72,6 @@ class Receivers {
   [[nodiscard]] std::size_t matched() const { return matched_; }
   // Returns the number of receiving sessions, including those that `next` has returned.
   [[nodiscard]] std::size_t size() const { return generations_.size(); }
-  // Returns the number of receivers that `next` has not returned yet.
-  [[nodiscard]] std::size_t left() const { return size() - position_; }
   // Returns the memory that the list holds while its fan-out waits.
   [[nodiscard]] std::size_t bytes() const;
 

@@ -21,7 +21,6 @@ using testkit::make_ack;
 using testkit::make_publish;
 using testkit::persistent_v5;
 using testkit::TestClient;
-using testkit::text_of;
 using testkit::texts_of;
 
 class Durable : public testing::Test {
@@ -205,6 +204,79 @@ TEST_F(Durable, acknowledgement_by_the_wrong_packet_ends_the_connection) {
   const auto publish = back.expect<mqtt::Publish>();
   back.send(make_ack(PacketType::kPuback, publish.packet_id));
   EXPECT_EQ(back.expect<mqtt::Disconnect>().reason_code, ReasonCode::kProtocolError);
+}
+
+// A shard sends only the topic of a message that has expired in its outbox.
+TEST(Outbox, message_that_has_expired_counts_for_each_receiver_of_the_node) {
+  FrontWorld world({.thread_count = 2});
+  std::vector<TestClient*> clients;
+  const auto add = [&](const ConnectSpec& spec, std::string_view filter, Qos qos) {
+    clients.push_back(&world.connect(std::to_string(clients.size()), spec, clients.size() % 2));
+    subscribe(*clients.back(), filter, {.qos = qos});
+  };
+  for (int each = 0; each < 4; ++each) {
+    add({}, "t", Qos::kExactlyOnce);
+    add({}, "$share/g/t", Qos::kAtLeastOnce);
+    add({}, "t", Qos::kAtMostOnce);
+  }
+  add(persistent_v5(), "t", Qos::kAtMostOnce);
+  add(persistent_v5(), "t", Qos::kAtLeastOnce);  // The shards count for these two.
+  add(persistent_v5(), "$share/stored/t", Qos::kAtLeastOnce);
+  const std::string record(records::shared_record({.topic = mqtt::TopicName::from_checked("t"),
+                                                   .payload = as_bytes("x"),
+                                                   .qos = Qos::kExactlyOnce,
+                                                   .retain = true,
+                                                   .lifetime = std::chrono::seconds(1)})
+                               .view());
+  world.tell(records::ForNode{.record = records::aged(record, std::chrono::seconds(2))});
+  world.settle();
+  EXPECT_EQ(world.metric("godwit_messages_dropped_total", "expired"), 8 + 1 + 1);
+  for (const TestClient* client : clients) {
+    EXPECT_FALSE(client->has_packets());
+  }
+}
+
+// An invalid delay ends a connection of MQTT 3.x, but not before its earlier publish is answered.
+class LateClose : public testing::Test {
+ protected:
+  LateClose() {
+    subscribe(world_.connect("subscriber", persistent_v5()), "t", {.qos = Qos::kAtLeastOnce});
+    client_.push(make_publish("t", "before", Qos::kAtLeastOnce, 1));
+    client_.push(make_publish("$delayed/soon/t", "x", Qos::kAtLeastOnce, 2));
+    client_.push(make_publish("t", "after", Qos::kAtLeastOnce, 3));
+    EXPECT_TRUE(world_.step());  // Only the front has the first message.
+    EXPECT_TRUE(client_.open());
+  }
+  // Returns the payloads that the subscriber gets after a new CONNECT.
+  std::vector<std::string> stored() {
+    return texts_of(world_.connect("subscriber", persistent_v5()).take_publishes());
+  }
+
+  FrontWorld world_{{.delayed = {.messages_max = 10}}};
+  TestClient& client_ = world_.connect("old");
+};
+
+TEST_F(LateClose, comes_after_the_answer) {
+  world_.settle();
+  EXPECT_EQ(client_.expect<mqtt::PublishAck>().packet_id, PacketId(1));
+  EXPECT_FALSE(client_.has_packets());
+  EXPECT_FALSE(client_.open());
+  EXPECT_EQ(stored(), std::vector<std::string>{"before"});
+}
+
+TEST_F(LateClose, spares_a_connection_that_takes_over_meanwhile) {
+  TestClient& next = world_.connect("old");
+  EXPECT_FALSE(client_.open());
+  next.send(make_publish("t", "next", Qos::kAtLeastOnce, 1));
+  EXPECT_EQ(next.expect<mqtt::PublishAck>().packet_id, PacketId(1));
+  EXPECT_TRUE(next.open());
+  EXPECT_EQ(stored(), (std::vector<std::string>{"before", "next"}));
+}
+
+TEST_F(LateClose, does_not_hold_up_a_stop) {
+  world_.stop();
+  EXPECT_FALSE(client_.open());
+  EXPECT_EQ(world_.connection_count(), 0U);
 }
 
 }  // namespace

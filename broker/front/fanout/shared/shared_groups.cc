@@ -157,6 +157,12 @@ void SharedGroups::publish(routing::Subscriber number, Origin origin,
   if (named.contains(records::GroupId(group.id))) {
     return;
   }
+  if (origin.has_expired) [[unlikely]] {
+    if (!needs_.group_storage.is_named(group.id)) {  // Otherwise the group's shard counts it.
+      needs_.probe.message_dropped(DropReason::kExpired);
+    }
+    return;
+  }
   const Offer its{.publisher = origin.publisher,
                   .hand_ons = origin.stays_here ? GroupNodes::kHandOnsMax : 0};
   if (!is_counted(layouts)) {

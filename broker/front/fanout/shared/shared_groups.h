@@ -63,6 +63,7 @@ class SharedGroups {
   struct Origin {
     std::uint32_t publisher = 0;  // A hash of the publishing client.
     bool stays_here = false;      // The message is not for other nodes.
+    bool has_expired = false;     // As in PublishSource.
   };
   // Handles a publish that matches the group's filter. `named` lists the groups that get the
   // message through their shards or at other nodes.
