@@ -201,6 +201,16 @@ class RetainedTopic {
                             history_.plan.room > 1 && sent < history_.ordered_since);
   }
 
+  // Returns true if the session subscribed when it had got `live`, but its publisher had no answer.
+  [[nodiscard]] bool subscribes_too_soon(const Session& session, const Arrival& read,
+                                         const Message& live) const {
+    const Instant came = std::ranges::find(session.arrivals, &live, &Arrival::message)->at;
+    return std::ranges::any_of(session.changes, [&](const Change& one) {
+      return one.qos != kNoQos && matches(one.filter, topic_) && came < one.period.until &&
+             one.period.from < std::min(live.completed, read.at);
+    });
+  }
+
   void judge_step_back(const Session& session, const Arrival& read, const Message& live) {
     const Message& value = *read.message;
     const bool is_older = value.completed < live.sent() ||
@@ -208,8 +218,8 @@ class RetainedTopic {
                            value.qos == live.qos && value.sent() < live.sent());
     const bool has_fault = history_.feels(Trouble::kFault, {live.sent(), read.at});
     if (is_older &&
-        !(has_fault && (is_unordered(live.sent()) ||
-                        outcome_.excuses(Excuse::kPreviousComesBack, history_.was_alone)))) {
+        !((has_fault || subscribes_too_soon(session, read, live)) && is_unordered(live.sent())) &&
+        !(has_fault && outcome_.excuses(Excuse::kPreviousComesBack, history_.was_alone))) {
       outcome_.find("retained-after-newer", fmt::format("{} got the retained #{} after #{}",
                                                         session.name(), value.number, live.number));
     }
