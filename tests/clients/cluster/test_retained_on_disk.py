@@ -77,9 +77,14 @@ class OnDisk(RetainedTest):
         node.command = [*orders.obeyed_by(pathlib.Path(program()).parent), *alone(node.command)]
         self.start(node)
         self.wait_until_ready(node)
-        other = self.admitted(node, "")
+        writer = self.admitted(node, "")
         for number in range(count):  # They exceed the store's own cache, and each second one lies in pieces.
-            self.assertEqual(other.publish(f"state/{number}", noise((20, 200)[number % 2] << 10, number), 1, True), 0)
+            self.assertEqual(writer.publish(f"state/{number}", noise((20, 200)[number % 2] << 10, number), 1, True), 0)
+        # A flush reads the file that it has written, and writes stop if flushes lag. A restart leaves none due.
+        self.stop(node)
+        self.start(node)
+        self.wait_until_ready(node)
+        other = self.admitted(node, "")
         other.subscribe("live", qos=1)
         orders.strike(1, "pause", "read", pause_seconds=3600)
         self.admitted(node, "").subscribe("state/#")
