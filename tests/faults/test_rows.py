@@ -18,8 +18,8 @@ GODWIT = programs.find_godwit(os.environ.get("GODWIT_BIN"))
 JOURNAL_GROWS = 200_000
 DEADLINE_SECONDS = 30
 AT_A_TIME = 2
-# Of so many kills of the clients, two must leave something to repeat. Rarely, one comes when they
-# have acknowledged everything and have not yet sent their next publishes.
+# The test kills the clients until two kills have caused repeated deliveries, at most this often.
+# A kill causes none if the clients have acknowledged everything and have sent no new publish yet.
 KILLS_MAX = 8
 
 
