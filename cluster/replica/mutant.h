@@ -19,6 +19,7 @@ enum class Mutant : std::uint32_t {
   kAppliesUnconfigured = 209,  // Applied configurations are not remembered with the state.
   kNeverSyncs = 210,           // A cycle ends before its data is on disk.
   kWritesReplacedState = 211,  // A write of the old state counts as the snapshot's state.
+  kLeavesMarkerAhead = 212,    // The end marker stays at an entry that a leader has replaced.
   kKeepsFormerLog = 511,       // A new replica finds the entries of the one that it replaces.
   kKeepsDroppedLog = 550,      // The log of a dropped replica stays for ever.
 };

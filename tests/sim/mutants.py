@@ -56,7 +56,7 @@ OF_THE_STORE = {422, 423}  # These bugs show without any fault, in a single node
 RARE = {336, 341, 342, 343, 363, 367, 370, 375, 377, 378, 379, 380, 381, 386, 387, 388, 389, 390, 391, 392, 394, 413, 414, 421, 749}
 # A search for these bugs begins at a seed that is known to find them, which saves minutes. If a
 # change of the broker makes that seed miss, the search goes on from there.
-FIRST_SEEDS = {208: 1978, 418: 1135, 420: 2803}
+FIRST_SEEDS = {208: 1978, 212: 135683624, 418: 1135, 420: 2803}
 OF_THE_COMMIT_CYCLE = {210}  # Scenarios and godwit_sim have their own disk.
 OF_THE_GROUPS = range(330, 340)  # These bugs concern shared groups, whose homes are fronts.
 OF_GROUP_SCENARIOS = range(640, 646)  # These bugs need a script with a busy shared group.

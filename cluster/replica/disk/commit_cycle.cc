@@ -102,8 +102,8 @@ CycleReport CommitCycle::run(std::span<const CommitWork> works) {
   CycleReport report{.synced = wants_sync(works)};
   bool new_hard_state = false;
   for (const CommitWork& work : works) {
-    // A mark names a position that was durable before this work, so also before any snapshot that
-    // is written here. Marks therefore go first.
+    // A mark names a position that was durable before this work, so also before anything that
+    // replaces it here. Marks therefore go first.
     for (const Mark& mark : work.marks) {
       replica(mark.group).marker.acknowledged = mark.durable;
       changed_markers_.insert(mark.group);
@@ -171,17 +171,14 @@ void CommitCycle::add_snapshot(Replica& replica, raft::GroupId group,
                    .log_first = next(last.index)};
   changed_states_.insert(group);
   replica.log_end = last.index;
-  if (replica.marker.acknowledged > last) {
-    // The end of the old log was never committed. The marker is moved back before that log is
-    // removed; otherwise a crash between the two writes would look like data loss.
-    replica.marker.acknowledged = last;
-    changed_markers_.insert(group);
-    write_markers(storage::Sync::kYes);
-  }
+  keep_marker_within(replica, group, last);
 }
 
 void CommitCycle::add_entries(Replica& replica, const GroupWrite& write) {
   const std::vector<raft::Entry>& entries = write.persist.entries;
+  if (entries.front().index <= replica.log_end) {
+    keep_marker_within(replica, write.group, entries.back().position());
+  }
   remove_entries(batch_, write.group, entries.front().index, replica.log_end);
   for (const raft::Entry& entry : entries) {
     if (writes_entries_) {
@@ -189,6 +186,13 @@ void CommitCycle::add_entries(Replica& replica, const GroupWrite& write) {
     }
   }
   replica.log_end = entries.back().index;
+}
+
+void CommitCycle::keep_marker_within(Replica& replica, raft::GroupId group, raft::LogPosition end) {
+  if (move_back(replica.marker, end)) {
+    changed_markers_.insert(group);
+    write_markers(storage::Sync::kYes);
+  }
 }
 
 void CommitCycle::add_state(const StateWrite& write) {

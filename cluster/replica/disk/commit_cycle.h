@@ -137,6 +137,7 @@ class CommitCycle {
   void add_write(const GroupWrite& write, CycleReport& report);
   void add_snapshot(Replica& replica, raft::GroupId group, const raft::InstallSnapshot& snapshot);
   void add_entries(Replica& replica, const GroupWrite& write);
+  void keep_marker_within(Replica& replica, raft::GroupId group, raft::LogPosition end);
   void add_state(const StateWrite& write);
   void add_compaction(const Compaction& compaction);
   void add_rows_of_replicas();

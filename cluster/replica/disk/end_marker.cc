@@ -19,6 +19,14 @@ void take_newer(raft::HardState& found, const raft::HardState& marked) {
 
 }  // namespace
 
+bool move_back(EndMarker& marker, raft::LogPosition end) {
+  if (marker.acknowledged <= end || planted(Mutant::kLeavesMarkerAhead)) {
+    return false;
+  }
+  marker.acknowledged = end;
+  return true;
+}
+
 raft::LogPosition end_of(const raft::Recovered& recovered) {
   return recovered.entries.empty() ? recovered.applied.last : recovered.entries.back().position();
 }

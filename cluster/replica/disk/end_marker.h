@@ -24,6 +24,12 @@ struct EndMarker {
   friend bool operator==(const EndMarker&, const EndMarker&) = default;
 };
 
+// Takes the position at which the log will end once a leader has replaced its tail. That may be
+// before the marker, because the new entries may have an older term than the replaced ones (Raft,
+// figure 8). Returns true if the marker has moved. It must then be synced before the log changes;
+// otherwise a crash would look like data loss.
+[[nodiscard]] bool move_back(EndMarker& marker, raft::LogPosition end);
+
 // Returns the position of the newest recovered entry, or the applied position if there is none.
 [[nodiscard]] raft::LogPosition end_of(const raft::Recovered& recovered);
 

@@ -1,6 +1,7 @@
 #include "tests/sim/raft/disk.h"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "base/check.h"
@@ -98,9 +99,16 @@ void Disk::finish() {
 void Disk::apply_marker(const Record& record) {
   for (const replica::GroupWrite& write : record.writes) {
     Image* image = find(write.group, write.replica);
-    if (image != nullptr && write.persist.hard_state) {
+    if (image == nullptr) {
+      continue;
+    }
+    if (write.persist.hard_state) {
       image->marker.hard_state = *write.persist.hard_state;
       image->has_marker = true;
+    }
+    if (const auto end = image->earlier_end_after(write.persist)) {
+      ++image->moves_back;
+      std::ignore = replica::move_back(image->marker, *end);
     }
   }
 }
@@ -159,10 +167,13 @@ void Disk::compact(raft::GroupId group, raft::LogIndex last) {
 }
 
 void Disk::mark(raft::GroupId group, raft::LogPosition durable) {
-  // The end marker is a separate file, with its own latency.
-  scheduler_.after(latency(), [this, group, replica = replica_of(group), durable, life = life_] {
+  // The end marker is a separate file, with its own latency. But as in the commit cycle, no mark
+  // follows a write that replaces its entry.
+  const Image* now = image(group);
+  scheduler_.after(latency(), [this, group, replica = replica_of(group), durable, life = life_,
+                               moves_back = now != nullptr ? now->moves_back : 0] {
     Image* image = life == life_ ? find(group, replica) : nullptr;
-    if (image != nullptr) {
+    if (image != nullptr && image->moves_back == moves_back) {
       image->marker.acknowledged = std::max(image->marker.acknowledged, durable);
       image->has_marker = true;
     }

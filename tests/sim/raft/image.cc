@@ -17,6 +17,13 @@ const raft::Entry* Image::entry(raft::LogIndex index) const {
   return &entries_[index.value() - first_.value()];
 }
 
+std::optional<raft::LogPosition> Image::earlier_end_after(const raft::Persist& persist) const {
+  const raft::LogPosition end = !persist.entries.empty() ? persist.entries.back().position()
+                                : persist.snapshot       ? persist.snapshot->meta.last
+                                                         : last();
+  return end < last() ? std::optional(end) : std::nullopt;
+}
+
 void Image::write(const raft::Persist& persist) {
   if (persist.hard_state) {
     hard_state_ = *persist.hard_state;

@@ -1,6 +1,7 @@
 // One replica's data on a node's disk: the log, the saved state, and the end marker.
 #pragma once
 
+#include <cstdint>
 #include <deque>
 #include <memory>
 #include <optional>
@@ -28,6 +29,9 @@ class Image {
   [[nodiscard]] raft::LogIndex first() const { return first_; }
   // Returns null if the entry is not in the log.
   [[nodiscard]] const raft::Entry* entry(raft::LogIndex index) const;
+  // Returns the position at which the log ends after `persist`, if that is before its present end.
+  [[nodiscard]] std::optional<raft::LogPosition> earlier_end_after(
+      const raft::Persist& persist) const;
 
   // --- writing, in the order of the log --------------------------------------------------------
 
@@ -44,6 +48,7 @@ class Image {
 
   replica::EndMarker marker;
   bool has_marker = false;
+  std::uint64_t moves_back = 0;  // The number of writes that have moved the end of the log back.
 
  private:
   raft::ReplicaId replica_;

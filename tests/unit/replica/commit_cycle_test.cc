@@ -36,6 +36,14 @@ void commit(DurableNode& node, std::string_view text) {
   node.turn();
 }
 
+CommitWork entries_of(std::uint64_t term, std::uint64_t first, std::uint64_t last) {
+  GroupWrite write{.group = kCycleGroup, .replica = ReplicaId(5)};
+  for (std::uint64_t index = first; index <= last; ++index) {
+    write.persist.entries.push_back({Term(term), LogIndex(index)});
+  }
+  return CommitWork{.number = WriteNumber(1), .writes = {std::move(write)}};
+}
+
 TEST(CommitCycle, acknowledges_after_the_disk_has_it) {
   Disk disk;
   DurableNode node(disk);
@@ -124,19 +132,34 @@ TEST(CommitCycle, puts_a_shorter_log_in_place_of_a_longer_one) {
   CommitCycle cycle(disk.store, disk.markers);
   cycle.create(kCycleGroup, ReplicaId(5),
                raft::Configuration::make({.voters = {{ReplicaId(5), NodeId(1)}}}).value());
-  const auto work = [](std::uint64_t term, std::uint64_t first, std::uint64_t last) {
-    GroupWrite write{.group = kCycleGroup, .replica = ReplicaId(5)};
-    for (std::uint64_t index = first; index <= last; ++index) {
-      write.persist.entries.push_back({Term(term), LogIndex(index)});
-    }
-    return CommitWork{.number = WriteNumber(1), .writes = {std::move(write)}};
-  };
-  cycle.run(std::array{work(1, 1, 9), work(2, 4, 5)});
+  cycle.run(std::array{entries_of(1, 1, 9), entries_of(2, 4, 5)});
   const auto found = recover(disk.store, disk.markers, kCycleGroup).value();
   ASSERT_TRUE(found);
   ASSERT_EQ(found->recovered.entries.size(), 5);
   EXPECT_EQ(found->recovered.entries.back().position(), (raft::LogPosition{Term(2), LogIndex(5)}));
   EXPECT_EQ(found->damage, "");
+}
+
+// The new leader's entries have an older term than those that they replace (Raft, figure 8).
+TEST(CommitCycle, takes_no_replaced_entries_of_a_newer_term_for_a_loss) {
+  Disk disk;
+  CommitCycle cycle(disk.store, disk.markers);
+  cycle.create(kCycleGroup, ReplicaId(5),
+               raft::Configuration::make({.voters = {{ReplicaId(5), NodeId(1)}}}).value());
+  cycle.run(std::array{entries_of(1, 1, 3), entries_of(3, 4, 5)});
+  // The new term syncs the marker.
+  cycle.run(std::array{CommitWork{.number = WriteNumber(2),
+                                  .writes = {{.group = kCycleGroup,
+                                              .replica = ReplicaId(5),
+                                              .persist = {.hard_state = {{.term = Term(4)}}}}},
+                                  .marks = {{kCycleGroup, {Term(3), LogIndex(5)}}}}});
+  cycle.run(std::array{entries_of(2, 4, 7)});
+  disk.markers.lose_power();
+  const auto found = recover(disk.store, disk.markers, kCycleGroup).value();
+  ASSERT_TRUE(found);
+  EXPECT_EQ(found->damage, "");
+  EXPECT_FALSE(found->recovered.hard_state.amnesiac);
+  EXPECT_EQ(found->marker.acknowledged, (raft::LogPosition{Term(2), LogIndex(7)}));
 }
 
 // The test runs turns, cycles, saves and power failures in random order.
