@@ -128,7 +128,9 @@ bool Fanout::deliver_locally(const mqtt::Publish& publish, const PublishSource& 
   }
   if (source.has_expired) [[unlikely]] {
     // The record no longer has its QoS. Apart from wills, only QoS 1 and 2 wait in outboxes.
-    needs_.long_fanouts.drop_expired(receivers_, mqtt::Qos::kAtLeastOnce);
+    mqtt::Publish queued = publish;
+    queued.qos = mqtt::Qos::kAtLeastOnce;
+    needs_.long_fanouts.drop_expired(receivers_, queued);
     return true;
   }
   if (needs_.long_fanouts.is_long(receivers_, publish.topic)) {

@@ -28,7 +28,7 @@ namespace godwit::front {
   // MQTT-3.3.2-5: an expired message is dropped. E-076: a message with an expiry interval of 0
   // still goes to every receiver that can take it at once.
   if (oldest.message->expired(now) && oldest.message->expiry_interval_seconds() != 0U) {
-    drop_expired(oldest.receivers, oldest.message->qos());
+    drop_expired(oldest.receivers, mqtt::to_publish(*oldest.message, now));
     return end_oldest();
   }
   layouts_.begin(oldest.message, oldest.receivers.size(), now);
@@ -54,11 +54,11 @@ FanoutTicket LongFanouts::end_oldest() {
 }
 
 [[gnu::cold, gnu::noinline]] void LongFanouts::drop_expired(Receivers& receivers,
-                                                            mqtt::Qos published) {
+                                                            const mqtt::Publish& publish) {
   std::int64_t count = 0;
   for (Receiver receiver; receivers.next(receiver);) {
     const SessionSlot* slot = sessions_->find(receiver.subscriber, receiver.generation);
-    if (slot != nullptr && !comes_from_shard(*slot, published, receiver.bits.granted_qos())) {
+    if (slot != nullptr && !comes_from_shard(*slot, publish, receiver.bits.granted_qos())) {
       ++count;
     }
   }

@@ -67,7 +67,7 @@ class LongFanouts {
   // Delivers to one receiver of a long or short fan-out. The receiver's session may have gone.
   void deliver(const Receiver& receiver, PublishLayouts& layouts);
   // Counts a drop for each receiver that is left, unless it gets the message from its shard.
-  void drop_expired(Receivers& receivers, mqtt::Qos published);
+  void drop_expired(Receivers& receivers, const mqtt::Publish& publish);
   // Returns the number of calls of `deliver`, plus the equivalent work that `charge` has added.
   [[nodiscard]] std::uint64_t deliveries() const { return deliveries_; }
   void charge(std::size_t deliveries) { deliveries_ += deliveries; }

@@ -11,11 +11,9 @@ namespace godwit {
 namespace {
 
 using mqtt::PacketId;
-using mqtt::PacketType;
 using mqtt::Qos;
 using testkit::ConnectSpec;
 using testkit::FrontWorld;
-using testkit::make_ack;
 using testkit::make_publish;
 using testkit::persistent_v5;
 using testkit::TestClient;
@@ -194,6 +192,26 @@ TEST(Turn, a_message_that_expires_meanwhile_goes_to_nobody_else) {
   EXPECT_EQ(world.metric("godwit_messages_dropped_total", "expired"),
             static_cast<std::int64_t>(kReceivers - before));
   publisher.expect<mqtt::PublishAck>();
+}
+
+TEST(Turn, a_message_that_expires_meanwhile_counts_once_for_a_session_that_queues_qos_0) {
+  WorldOptions options = short_turns();
+  options.queue_rules = {{{.client_id = "q"}, {.queues_qos0 = true}}};
+  FrontWorld world(options);
+  const auto subscribers = many_subscribers(world, "t");
+  TestClient& queuing = world.connect("q", persistent_v5());
+  subscribe(queuing, "t", {.qos = Qos::kAtLeastOnce});
+  mqtt::Publish publish = make_publish("t", "x");
+  publish.message_expiry_interval = 2;
+  world.connect("p", ConnectSpec{}).push(publish);
+  ASSERT_TRUE(world.step());
+  const std::size_t before = served(subscribers);
+  ASSERT_LT(before, kReceivers);
+  world.pass_time(std::chrono::seconds(3));
+  world.settle();
+  EXPECT_FALSE(queuing.has_packets());  // The message has expired in its shard too.
+  EXPECT_EQ(world.metric("godwit_messages_dropped_total", "expired"),
+            static_cast<std::int64_t>(kReceivers - before + 1));
 }
 
 TEST(Turn, as_many_wait_as_may_and_no_more) {
