@@ -290,7 +290,7 @@ bool hand_out(Parts& parts, const records::ForNode& message, Instant published, 
   mqtt::Publish publish = to_publish(record, std::chrono::milliseconds(0));
   const auto publisher =
       planted(Mutant::kForgetsWhoPublished) ? 0 : static_cast<std::uint32_t>(record.publisher);
-  const bool has_expired = record.is_for_groups_only && record.groups.empty();  // See grow_older.
+  const bool has_expired = record.has_expired();
   if (record.is_for_groups_only && (!has_expired || planted(Mutant::kExpiresUncounted))) {
     record.groups.for_each([&](records::GroupId group) {
       parts.shared.bring({group.value(), record.tenant, publish, publisher, message.hand_ons}, now);

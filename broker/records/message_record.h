@@ -109,6 +109,8 @@ struct MessageRecord {
     return qos != mqtt::Qos::kAtMostOnce && !to_retain && !target && !is_for_groups_only &&
            delay.empty();
   }
+  // Returns whether the message has expired on its way (grow_older).
+  [[nodiscard]] bool has_expired() const { return is_for_groups_only && groups.empty(); }
 };
 
 // Returns whether a subscriber that has got the `live` version must not read the `kept` one (P-10).
