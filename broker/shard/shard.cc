@@ -107,6 +107,7 @@ Result<void, ApplyError> Shard::apply(std::uint64_t index, ByteView bytes, Effec
   counters_.applied = index;
   entry_.effects = &effects;
   entry_.denials = std::move(entry->denials);
+  entry_.denials_hide_nothing = entry->denials_hide_nothing;
   std::ranges::for_each(entry->cutoffs, [this](const records::Cutoff& one) { raise(one); });
   begin_entry(entry->time, bytes.size());
   lost_left_ = entry->lost_sessions_max == 0 ? SIZE_MAX : entry->lost_sessions_max;

@@ -225,6 +225,7 @@ class Reference {
   [[nodiscard]] static Instant due(const Session& session);
   [[nodiscard]] static std::size_t quota_used(const Session& session);
   [[nodiscard]] static bool has_room(const Session& session);
+  [[nodiscard]] static bool sends_at_once(const Session& session);
   // Also marks the trace as unclear if the expiry is too close to now to decide.
   [[nodiscard]] bool has_expired(const Message& message);
   [[nodiscard]] Heard as_heard(const Session& session, const Message& message) const;

@@ -66,7 +66,11 @@ void Reference::spread(const Message& message, const Session* publisher) {
       for (Read& read : session.reads) {
         // The front does not note a message that comes through the shard.
         const bool is_from_shard = session.in_shard && copy.qos != Qos::kAtMostOnce;
-        (is_from_shard ? read.seen_in_shard : read.seen_live).insert(message.topic);
+        if (!is_from_shard) {
+          read.seen_live.insert(message.topic);
+        } else if (may_see(session, message.topic) || sends_at_once(session)) {
+          read.seen_in_shard.insert(message.topic);  // A shard denies only what it would queue.
+        }
       }
     }
     if (wanted && may_see(session, message.topic)) {
@@ -131,12 +135,11 @@ void Reference::deliver(Session& session, const Message& message) {
   if (!may_see(session, message.topic) && (!session.in_shard || message.qos == Qos::kAtMostOnce)) {
     return;
   }
-  const bool online = session.connection != kNoConnection;
   if (message.qos == Qos::kAtMostOnce) {
-    if (online) {
+    if (session.connection != kNoConnection) {
       say(session, as_heard(session, message));
     }
-  } else if (online && session.queue.empty() && has_room(session)) {
+  } else if (sends_at_once(session)) {
     send(session, message);
   } else {
     session.queue.push_back(message);
@@ -190,6 +193,10 @@ bool Reference::has_room(const Session& session) {
   // Messages of the last connection that lack their PUBCOMP use no quota, but a shard bounds them.
   const bool is_crowded = session.window.size() >= 2 * std::size_t{session.limit};
   return !repeats_first && !is_crowded && quota_used(session) < session.limit;
+}
+
+bool Reference::sends_at_once(const Session& session) {
+  return session.connection != kNoConnection && session.queue.empty() && has_room(session);
 }
 
 // Packets are resent in the order of their last steps; a shard sends PUBRELs before any PUBLISH.

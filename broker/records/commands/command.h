@@ -389,6 +389,7 @@ struct Entry {
   std::uint32_t lost_sessions_max = 0;
   bool is_level_4 = false;
   Cutoffs cutoffs = {};
+  bool denials_hide_nothing = false;  // A denied message hides no retained one (level 4).
   friend bool operator==(const Entry&, const Entry&) = default;
 };
 

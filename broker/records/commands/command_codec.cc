@@ -46,6 +46,7 @@ Bytes encode(Entry entry) {
   PayloadRefs refs;
   to.set_lost_sessions_max(entry.lost_sessions_max);
   to.set_is_level_4(entry.is_level_4);
+  to.set_denials_hide_nothing(entry.denials_hide_nothing);
   write_each(*to.mutable_cutoffs(), entry.cutoffs);
   to.set_time_ms(to_milliseconds(entry.time));
   for (Command& command : entry.commands) {
@@ -78,7 +79,8 @@ Result<Entry, RecordError> decode_entry(ByteView bytes) {
   }
   Entry entry{.time = from_milliseconds(from->time_ms()),
               .lost_sessions_max = from->lost_sessions_max(),
-              .is_level_4 = from->is_level_4()};
+              .is_level_4 = from->is_level_4(),
+              .denials_hide_nothing = from->denials_hide_nothing()};
   entry.commands.reserve(static_cast<std::size_t>(from->commands_size()));
   FieldReader fields;
   entry.cutoffs = read_each(fields, from->cutoffs());

@@ -24,13 +24,6 @@ std::uint64_t hash_of(const MessageRecord& message, const DurableSession& sessio
   return siphash({session.row.client_hash, session.number.value()}, as_bytes(message.topic.text()));
 }
 
-void note_denial(const DurableSession& session, const MessageRecord& message, Effects& effects) {
-  ++effects.dropped.not_authorized;
-  if (effects.traces != nullptr) {
-    effects.traces->note_drop({session.row.client_id, {}, message.topic}, "not_authorized");
-  }
-}
-
 void note_live(const MessageRecord& message, DurableSession& session) {
   if (message.retain && !session.reads.empty() && !planted(Mutant::kRetainedAfterNewer)) {
     session.reads.saw({hash_of(message, session), session.row.next_sequence, message.version});
@@ -74,6 +67,20 @@ bool Copies::admits_qos0(DurableSession& session, std::uint64_t bytes) {
   return false;
 }
 
+void Copies::deny(DurableSession& session, const MessageRecord& message) {
+  Effects& effects = *needs_.entry.effects;
+  ++effects.dropped.not_authorized;
+  if (effects.traces != nullptr) {
+    effects.traces->note_drop({session.row.client_id, {}, message.topic}, "not_authorized");
+  }
+  // Older versions note a denied message as if it had come live, and all replicas have to agree.
+  // It takes no position in the queue, so it also hides its topic from a read that begins next.
+  if (!needs_.entry.denials_hide_nothing && !message.was_qos0 && !session.reads.empty()) {
+    note_live(message, session);
+    needs_.sessions.touch(session);
+  }
+}
+
 void Copies::give_to_subscribers(const MessageRecord& message, Published& published,
                                  std::vector<Receiver>& receivers) {
   // The order of receivers differs between replicas, and the numbers of dead letters must not.
@@ -99,24 +106,19 @@ void Copies::give_to_subscribers(const MessageRecord& message, Published& publis
       needs_.histories.add(*receiver.session, std::move(kept), message.topic);
       continue;
     }
-    if (!message.was_qos0) {
-      note_live(message, *receiver.session);
-    }
     // A message that is sent at once is checked by the client's node, whose rules may be newer.
     if (!needs_.entry.denials.empty() && !SessionDelivery::sends_at_once(*receiver.session) &&
         is_denied(needs_.entry.denials, message.topic.text(), receiver.session->number)) {
-      note_denial(*receiver.session, message, *needs_.entry.effects);
+      deny(*receiver.session, message);
       continue;
     }
     records::QueuedMessage copy{.qos = qos,
                                 .retain = message.retain && receiver.bits.retain_as_published != 0,
                                 .identifiers = std::move(receiver.identifiers)};
-    if (message.was_qos0) {
-      if (!admits_qos0(*receiver.session, cost_of(published.record, copy))) {
-        continue;  // So a running read still brings the retained value.
-      }
-      note_live(message, *receiver.session);
+    if (message.was_qos0 && !admits_qos0(*receiver.session, cost_of(published.record, copy))) {
+      continue;  // So a running read still brings the retained value.
     }
+    note_live(message, *receiver.session);
     give_copy(published, *receiver.session, std::move(copy));
   }
 }

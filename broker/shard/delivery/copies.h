@@ -52,6 +52,8 @@ class Copies {
   void add_body(Published& published, records::QueuedMessage& copy);
   // Counts a message of QoS 0 as taken or as dropped.
   [[nodiscard]] bool admits_qos0(DurableSession& session, std::uint64_t bytes);
+  // Drops the copy of a message that the entry denies to the session.
+  void deny(DurableSession& session, const records::MessageRecord& message);
 
   Needs needs_;
 };

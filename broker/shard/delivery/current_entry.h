@@ -19,6 +19,7 @@ struct CurrentEntry {
   bool is_level_4 = false;  // See records::Entry.
   Effects* effects = nullptr;
   std::vector<records::Denial> denials;
+  bool denials_hide_nothing = false;
   std::string error;  // The first one stays, because the replica cannot go on.
 
   void tell(Event event) const { effects->events.push_back(std::move(event)); }

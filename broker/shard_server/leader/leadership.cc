@@ -264,6 +264,8 @@ void Leadership::complete(records::Entry& entry, Instant now) {
   }
   if (needs_.rules.writes_verdicts) {
     guard_.judge(entry, shard(), needs_.rules.may_lack_rules);
+    entry.denials_hide_nothing =
+        !entry.denials.empty() && needs_.identity.may_store(Feature::kRetainedVersions);
   }
 }
 

@@ -65,7 +65,7 @@ TEST_F(Level4Codec, gives_back_the_flags_of_an_itinerary) {
 TEST_F(Level4Codec, gives_back_an_entry) {
   const PublishBatch batch{.first = LaneSequence(1), .messages = plain_, .cutoffs_sum = 15};
   const Destinations to{.retained = ShardId(1), .is_ordered = true, .is_versioned = true};
-  Entry entry{.is_level_4 = true, .cutoffs = {cutoff_}};
+  Entry entry{.is_level_4 = true, .cutoffs = {cutoff_}, .denials_hide_nothing = true};
   entry.commands.emplace_back(batch);
   entry.commands.emplace_back(PublishSlice{.batch = batch, .last = true});
   entry.commands.emplace_back(

@@ -51,6 +51,44 @@ TEST_F(Level4Test, a_dropped_value_at_qos_0_hides_no_retained_one) {
   EXPECT_EQ(session_of(by).queue.size(), 2U);
 }
 
+// The session has a running read and a full window, and a retained value is denied to it.
+class DeniedValue : public Level4Test {
+ protected:
+  void deny(bool hides_nothing) {
+    subscribe("t");
+    kit_.publish({{"t", "sent"}});
+    kit_.flush();
+    const records::PublishBatch batch{ShardKit::lane(), LaneSequence(2),
+                                      record({"t", "value", mqtt::Qos::kAtLeastOnce, true})};
+    kit_.apply_bytes(records::encode(records::Entry{.commands = {batch},
+                                                    .denials = {{"t", {by_.session}}},
+                                                    .denials_hide_nothing = hides_nothing}));
+    ASSERT_EQ(session_of(by_).queue.size(), 0U);
+  }
+  void subscribe(const std::string& filter) {
+    kit_.apply(records::Subscribe{
+        by_, {{filter, {.qos = mqtt::Qos::kAtLeastOnce, .retained_pending = true}}}});
+  }
+  std::size_t queued_by_a_new_read() {
+    subscribe("#");
+    kit_.apply(records::RetainedBatch{by_, "#", record({.topic = "t", .payload = "value"}), true});
+    return session_of(by_).queue.size();
+  }
+
+  records::Owned by_ = kit_.open("a", {.receive_maximum = 1});
+};
+
+TEST_F(DeniedValue, reaches_a_later_subscription) {
+  deny(true);
+  EXPECT_EQ(queued_by_a_new_read(), 1U);
+}
+
+TEST_F(DeniedValue, stays_hidden_below_level_4_also_on_a_replica_that_has_restarted) {
+  deny(false);
+  reload();
+  EXPECT_EQ(queued_by_a_new_read(), 0U);
+}
+
 TEST(ModeChanges, leave_a_keeper_barred_in_a_cluster) {
   ShardKit kit;
   kit.attach();
