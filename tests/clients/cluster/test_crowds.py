@@ -72,7 +72,8 @@ class CrowdsTest(unittest.TestCase):
             client.send(mqtt.Connect("restless", clean=False, properties=KEPT).encode())
             client.cut()
         wait_until(lambda: self.metric("godwit_connections") == 2, "only the bystanders")
-        self.assertEqual(self.client(0).connect("restless", clean=False).reason, 0)
+        # A CONNECT of the crowd may still be on its way to the shard, and take over before the CONNACK.
+        wait_until(lambda: self.client(0).connect("restless", clean=False).reason == 0, "a CONNACK")
         self.check_unharmed()
 
     def test_clients_that_never_read_keep_no_newcomer_outside(self):
