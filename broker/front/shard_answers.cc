@@ -176,10 +176,7 @@ void done(Parts& parts, ShardWaiter waiter, Instant now, bool is_extended = fals
     case ShardWaiter::Kind::kReceive:
       parts.durable.receive_ended(records::ConnectionNumber(waiter.number), false);
       break;
-    case ShardWaiter::Kind::kOpen:  // The Opened event carries the result.
-    case ShardWaiter::Kind::kGroup:
-    case ShardWaiter::Kind::kSession:
-    case ShardWaiter::Kind::kNobody:
+    default:  // The others wait only for a refusal, or an event carries their result.
       break;
   }
 }
@@ -189,6 +186,16 @@ void publish_refused(Parts& parts, std::uint64_t pending_ack) {
     parts.shards.ordered().forget(pending_ack);
     disconnect(parts, parts.pending_acks.fail(pending_ack));
     parts.pending_acks.part_done(pending_ack);
+  }
+}
+
+// The client's own publishes may have filled the shard, and would do so again as resends.
+void ack_refused(Parts& parts, records::ConnectionNumber number, records::Refusal reason) {
+  Connection* connection = parts.connections.find(number);
+  if (reason == records::Refusal::kBusy && connection != nullptr && connection->is<Open>()) {
+    parts.lifecycle.disconnect_after_answers(*connection, ReasonCode::kServerBusy);
+  } else {
+    disconnect(parts, connection);
   }
 }
 
@@ -218,6 +225,9 @@ void refused(Parts& parts, ShardWaiter waiter, records::Refusal reason, Instant 
     case ShardWaiter::Kind::kRenewal:
     case ShardWaiter::Kind::kSession:
       disconnect(parts, parts.connections.find(records::ConnectionNumber(waiter.number)));
+      break;
+    case ShardWaiter::Kind::kAck:
+      ack_refused(parts, records::ConnectionNumber(waiter.number), reason);
       break;
     case ShardWaiter::Kind::kRetained: {
       // The client's next connection resumes after the last message that the session's shard has.

@@ -12,7 +12,7 @@ using mqtt::ReasonCode;
 
 namespace {
 
-// Returns true if a publish of this open connection has no PUBACK or PUBREC yet.
+// Returns true if this open connection still has a PUBACK, PUBREC or PUBCOMP to get.
 bool waits_for_answer(const Connection& connection) {
   const InShard* in_shard = connection.slot()->in_shard.get();
   return connection.first_pending_ack() != 0 ||

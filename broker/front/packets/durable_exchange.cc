@@ -46,7 +46,7 @@ AckKind kind_of_puback(const Connection& connection, mqtt::ReasonCode reason) {
 }  // namespace
 
 ShardWaiter DurableExchange::waiter_of(const Connection& connection) const {
-  return {ShardWaiter::Kind::kSession, number_of(needs_.settings.self, connection.id).value()};
+  return {ShardWaiter::Kind::kAck, number_of(needs_.settings.self, connection.id).value()};
 }
 
 ShardWaiter DurableExchange::begin_receive(const Connection& connection) const {
@@ -111,7 +111,8 @@ void DurableExchange::refuse(Connection& connection, mqtt::PacketId id, ReasonCo
   await_pubrec(session, id);
   if (session.refused.insert_or_assign(id, reason).second) {
     session.decided.erase(id);
-    needs_.link.request(session.shard, records::Qos2Release{session.by, id}, waiter_of(connection));
+    needs_.link.request(session.shard, records::Qos2Release{session.by, id},
+                        begin_receive(connection));
   }
 }
 
@@ -169,7 +170,7 @@ void DurableExchange::acknowledge(Connection& connection, const mqtt::PublishAck
       }
       slot.in_shard->unanswered.insert(packet.packet_id);
       needs_.link.request(session.shard, records::Qos2Release{session.by, packet.packet_id},
-                          waiter);
+                          begin_receive(connection));
       break;
   }
 }

@@ -54,7 +54,7 @@ class DurableExchange {
   // --- messages from the shard -----------------------------------------------------------------
 
   void deliver(const records::Delivered& delivered, Instant now);
-  // Takes the outcome of a QoS 2 publish, which is committed unless the shard had no room for it.
+  // Takes the outcome of a QoS 2 publish or release. It is committed unless the shard had no room.
   void receive_ended(records::ConnectionNumber number, bool was_too_busy);
   void operator()(const records::Qos2Received& received);
   void operator()(const records::Qos2Completed& completed);
@@ -69,9 +69,9 @@ class DurableExchange {
   void send_held_pubrecs(Connection& connection);
   // Allows the shared group to give the session another message.
   void free_share(SessionSlot& slot, std::uint16_t share);
-  // Returns a waiter that closes the connection if the shard refuses the request.
+  // Returns a waiter that closes the connection if the shard refuses the acknowledgement.
   [[nodiscard]] ShardWaiter waiter_of(const Connection& connection) const;
-  // Counts a QoS 2 publish until `receive_ended`.
+  // Counts a QoS 2 publish or release until `receive_ended`.
   [[nodiscard]] ShardWaiter begin_receive(const Connection& connection) const;
   [[nodiscard]] static bool is_awaited(const Connection& connection, mqtt::PacketId id,
                                        bool released);

@@ -46,7 +46,8 @@ struct ShardWaiter {
     kDeferred,       // A connection with a deferred request, by connection number.
     kAfterDrain,     // The oldest function that ShardLink::after_drain has got.
     kQueuedQos0,     // A publish at QoS 0 for queues, by key and bytes (fanout/qos0_queues.h).
-    kReceive,        // A QoS 2 publish for the shard of its session, by connection number.
+    kReceive,        // A QoS 2 publish or release for its session's shard, by connection number.
+    kAck,            // The acknowledgement of a delivery, by connection number.
   };
   Kind kind = Kind::kNobody;
   std::uint64_t number = 0;  // At most 56 bits.

@@ -55,7 +55,7 @@ struct InShard {
   bool is_renewed = false;  // The login is newer than that in the Open of a registered client.
   // If false, the client's DISCONNECT has discarded the will, so the shard drops it too (P-5).
   bool keeps_will = true;
-  std::uint32_t open_receives = 0;  // So many QoS 2 publishes have no outcome yet.
+  std::uint32_t open_receives = 0;  // So many QoS 2 publishes and releases have no outcome yet.
   // A copy of the will that the shard holds. Connected subscribers get it when this process stops.
   std::optional<ArmedWill> will;
   // Another connection owns the session, so the front sends no more commands for it.

@@ -88,6 +88,44 @@ TEST(ClusterBounds, answer_what_had_room_before_they_close_a_publisher) {
   }
 }
 
+// The message fills the shard, so it has no room beside any other packet of its client.
+class FullByOneMessage : public testing::Test {
+ protected:
+  // Returns the answer that comes before the end of the connection.
+  std::pair<PacketType, PacketId> answer_before_the_end() {
+    cluster_.pass(std::chrono::seconds(1));
+    const auto answer = client_.expect<mqtt::PublishAck>();
+    EXPECT_EQ(client_.find<mqtt::Disconnect>().reason_code, mqtt::ReasonCode::kServerBusy);
+    return {answer.type, answer.packet_id};
+  }
+
+  BrokerCluster cluster_{{}, {.waiting_bytes_max = 5'000}};
+  TestClient& client_ = cluster_.connect(1, "p", persistent_v5());
+  const std::string payload_ = std::string(5'000, 'x');
+  const mqtt::Publish large_ = make_publish("a", payload_, Qos::kExactlyOnce, 2);
+};
+
+TEST_F(FullByOneMessage, completes_a_release_before_it) {
+  cluster_.send(client_, make_publish("a", "small", Qos::kExactlyOnce, 1));
+  cluster_.pass(std::chrono::seconds(1));
+  ASSERT_EQ(client_.expect<mqtt::PublishAck>().type, PacketType::kPubrec);
+  client_.push(make_ack(PacketType::kPubrel, PacketId(1)));
+  client_.push(large_);
+  EXPECT_EQ(answer_before_the_end(), std::pair(PacketType::kPubcomp, PacketId(1)));
+}
+
+TEST_F(FullByOneMessage, answers_it_although_a_release_is_refused) {
+  client_.push(large_);
+  client_.push(make_ack(PacketType::kPubrel, PacketId(1)));
+  EXPECT_EQ(answer_before_the_end(), std::pair(PacketType::kPubrec, PacketId(2)));
+}
+
+TEST_F(FullByOneMessage, answers_it_although_an_acknowledgement_is_refused) {
+  client_.push(large_);
+  client_.push(make_ack(PacketType::kPuback, PacketId(1)));
+  EXPECT_EQ(answer_before_the_end(), std::pair(PacketType::kPubrec, PacketId(2)));
+}
+
 // Another client has the connection's slot by then.
 TEST(ClusterBounds, hold_nobody_back_for_who_was_there_before) {
   BrokerCluster cluster({}, {});
@@ -115,6 +153,11 @@ TEST(ClusterBounds, let_go_who_releases_what_was_never_published) {
     client.push(make_ack(PacketType::kPubrel, PacketId(id)));
   }
   cluster.pass(std::chrono::milliseconds(200));
+  client.push(make_ack(PacketType::kPubrel, PacketId(1)));
+  cluster.pass(std::chrono::milliseconds(10));
+  EXPECT_FALSE(client.was_heard());
+  cluster.cut_off(0, false);  // The releases that had room are answered first.
+  cluster.pass(std::chrono::seconds(2));
   EXPECT_TRUE(client.closed);
 }
 
