@@ -56,6 +56,7 @@ enum class Mutant : std::uint32_t {
   kMountSeemsChanged = 756,     // A tenant's session ends with its queue when it is resumed.
   kClosesBeforeAnswers = 757,   // A refusal closes a client before its earlier PUBACKs.
   kExpiresUncounted = 758,      // A message that expires on its way to a node is not counted.
+  kCursorsRepeat = 759,         // A reader of a history takes a slice for the node's last process.
 };
 
 }  // namespace godwit::front

@@ -77,7 +77,7 @@ struct ShardSettings {
   // A read asks only the shards of its topics, because no RETAIN message of a lower level is left.
   bool reads_once = false;
   bool reads_values = false;  // Retained payloads can be read back, so they may leave the memory.
-  std::uint64_t writer = 0;   // The stamps of this front have it (P-28).
+  std::uint64_t writer = 0;   // It is new in each process, and in stamps (P-28) and cursors.
   // This flag is set while the store is nearly full; QoS 1 and 2 publishes are then refused (P-6).
   // Null means that space is never low.
   const std::atomic<bool>* space_is_low = nullptr;

@@ -50,7 +50,11 @@ class HistoryCursor {
   };
   using MaySee = std::function<bool(mqtt::TopicName)>;
 
-  // The settings outlive the cursor. `number` has at most 40 bits.
+  // An ask has the number of its cursor above these bits, and the part and a serial number in them.
+  static constexpr unsigned kNumberShift = 24;
+  static constexpr std::uint64_t kNumberMax = UINT64_MAX >> kNumberShift;
+
+  // The settings outlive the cursor. `number` is at most kNumberMax.
   HistoryCursor(const FrontSettings& settings, std::uint64_t number, Order order, Instant now);
   [[nodiscard]] static std::uint64_t number_in(const records::HistorySlice& slice) {
     return slice.number >> kNumberShift;
@@ -76,7 +80,6 @@ class HistoryCursor {
   [[nodiscard]] bool is_at_end() const;
 
  private:
-  static constexpr unsigned kNumberShift = 24;  // The part and a serial number are below.
   static constexpr Duration kFirstPause = std::chrono::milliseconds(500);
   // A part whose last messages take more than this is read again from the start that was found.
   static constexpr std::size_t kPassedBytesMax = std::size_t{32} << 10U;

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "broker/front/common/mutant.h"
+
 namespace godwit::front {
 namespace {
 
@@ -49,11 +51,14 @@ std::optional<std::uint64_t> HistoryCursors::open(HistoryCursor::Order order, Ch
   if (all_.size() >= settings_.history_readers_max) {
     return std::nullopt;
   }
-  ++last_;
-  all_.emplace(last_, Entry{{settings_, last_, std::move(order), now}, std::move(changed)});
+  // A slice is addressed to a node, so it may reach the next process of that node. Each process
+  // thus numbers its cursors from another start.
+  const std::uint64_t start = planted(Mutant::kCursorsRepeat) ? 0 : settings_.shards.writer;
+  const std::uint64_t number = start % (HistoryCursor::kNumberMax / 2) + ++opened_;
+  all_.emplace(number, Entry{{settings_, number, std::move(order), now}, std::move(changed)});
   count_.increment();
-  ask(last_, now);
-  return last_;
+  ask(number, now);
+  return number;
 }
 
 void HistoryCursors::close(std::uint64_t number) {

@@ -48,7 +48,7 @@ class HistoryCursors {
   Metric& read_;
   std::array<Metric*, static_cast<std::size_t>(HistoryFault::kCount)> faults_{};
   std::map<std::uint64_t, Entry> all_;
-  std::uint64_t last_ = 0;
+  std::uint64_t opened_ = 0;
   Instant next_look_ = kNever;
 };
 
