@@ -44,6 +44,7 @@ enum class Excuse : std::uint8_t {
   kLostForOthers,
   kThreeWitnesses,
   kRetainedWillWaits,
+  kDrainEnds,
 };
 
 struct Quotation {
@@ -107,6 +108,8 @@ inline constexpr auto kExcuses = std::to_array<Quotation>({
     {Excuse::kThreeWitnesses, "clustering.md", "there are only three witnesses, and all must run"},
     {Excuse::kRetainedWillWaits, "clustering.md",
      "is published when the shard returns, to those who are subscribed then"},
+    {Excuse::kDrainEnds, "operations/limits.md",
+     "the wait ends after at most 2 s for each direction of change"},
 });
 
 }  // namespace godwit::cluster_sim

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <algorithm>
 
+#include "broker/shard_server/server/routes/drains.h"
 #include "tests/sim/cluster/judge/judge.h"
 
 namespace godwit::cluster_sim {
@@ -114,6 +115,8 @@ class Losses {
   }
 
   bool may_miss_direct(const Session& session, const Message& message, Period period) {
+    const bool outlasts_a_drain = !history_.was_alone && period.until != kNever &&
+                                  period.until > period.from + shard_server::Drains::kPatience;
     period.until = later(period.until, kTransit);
     const auto connection = std::ranges::find_if(session.connections, [&](const Connection* one) {
       return one->accepted < period.from && one->ended >= period.until;
@@ -140,6 +143,7 @@ class Losses {
     path = may_be_stored || message.is_will ? kAll : path;
     return outcome_.excuses(Excuse::kLostAtQos0,
                             history_.feels(Trouble::kFault | Trouble::kNoLeader, period, path)) ||
+           outcome_.excuses(Excuse::kDrainEnds, may_be_stored && outlasts_a_drain) ||
            (may_be_stored ? may_miss_stored(session, message, {period.from})
                           : is_will_without_room(message, period));
   }

@@ -183,7 +183,7 @@ class Outage {
       return at != kNever && at + 3 * kTransit > history_.now;
     };
     const auto was_answered = [&](const Message& one) {
-      return is_recent(one.taken) || is_recent(one.completed);
+      return is_recent(one.taken) || is_recent(one.completed) || is_recent(one.refused);
     };
     const auto has_received = [&](const Session& one) {
       return !one.arrivals.empty() && is_recent(one.arrivals.back().at);
