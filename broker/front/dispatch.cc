@@ -221,14 +221,18 @@ void connection_due(Parts& parts, Connection& connection, Instant now) {
   }
   if (!connection.is<Open>()) {  // E-109
     const bool waits_for_shard = connection.is<AwaitShard>();
-    const Instant due = connection.last_packet +
-                        (waits_for_shard ? limits.session_deadline : limits.connect_deadline);
+    const bool is_logged_in = waits_for_shard || connection.is<AwaitOpen>();
+    const Instant due =
+        connection.last_packet + (is_logged_in ? limits.session_deadline : limits.connect_deadline);
     if (now < due) {
       parts.timers.arm(connection, due);
     } else if (waits_for_shard) {
       parts.lifecycle.forget_open(connection);
       parts.session_opens.refused(number_of(parts.settings.self, connection.id),
                                   ReasonCode::kServerUnavailable);
+    } else if (is_logged_in) {
+      parts.lifecycle.refuse(connection, ReasonCode::kServerUnavailable,
+                             "the client id was not free in time");
     } else {
       parts.lifecycle.close_silently(connection, ReasonCode::kMaximumConnectTime);
     }

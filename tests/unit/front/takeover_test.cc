@@ -9,7 +9,6 @@
 namespace godwit {
 namespace {
 
-using mqtt::PacketType;
 using mqtt::ProtocolVersion;
 using mqtt::Qos;
 using mqtt::ReasonCode;
@@ -181,6 +180,47 @@ TEST(Takeover, leaves_exactly_one_connection_of_many_that_race) {
     (*survivor)->send(make_publish("t", "x"));
     EXPECT_EQ(text_of((*survivor)->expect<mqtt::Publish>()), "x");
   }
+}
+
+// Stalls the second thread, and returns a client of the first that waits for its answer.
+TestClient& connect_behind_stalled_thread(FrontWorld& world) {
+  world.stall_after_reading(1);
+  world.open(1).send_connect("stalls", persistent_v5());
+  for (int number = 0;; ++number) {
+    TestClient& client = world.open(0);
+    client.send_connect("c" + std::to_string(number), persistent_v5());
+    if (!client.has_packets()) {
+      return client;
+    }
+  }
+}
+
+// `advance` would wait for the timers of the stalled thread.
+void pass(FrontWorld& world, std::chrono::seconds time) {
+  constexpr std::chrono::milliseconds kStep(100);
+  for (auto steps = time / kStep; steps > 0; --steps) {
+    world.pass_time(kStep);
+    world.settle();
+  }
+}
+
+TEST(Takeover, may_take_longer_than_a_client_has_for_its_connect) {
+  FrontWorld world({.thread_count = 2});
+  TestClient& client = connect_behind_stalled_thread(world);
+  pass(world, std::chrono::seconds(14));
+  ASSERT_TRUE(client.open());
+  world.go_on(1);
+  world.settle();
+  EXPECT_EQ(client.expect<mqtt::Connack>().reason_code, ReasonCode::kSuccess);
+}
+
+TEST(Takeover, is_refused_with_a_reason_at_the_session_deadline) {
+  FrontWorld world({.thread_count = 2});
+  TestClient& client = connect_behind_stalled_thread(world);
+  pass(world, std::chrono::seconds(16));
+  EXPECT_EQ(client.expect<mqtt::Connack>().reason_code, ReasonCode::kServerUnavailable);
+  EXPECT_FALSE(client.open());
+  EXPECT_EQ(world.metric("godwit_connects_refused_total", "server_unavailable"), 1);
 }
 
 }  // namespace
