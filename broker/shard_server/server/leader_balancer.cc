@@ -44,6 +44,33 @@ void LeaderBalancer::look(Instant now) {
       terms_.hand_over(local.id, now + kCalm);
     }
   }
+  keep_meta_leader_in_reach(now);
+}
+
+// Without that leader, a replica that is new or has restarted cannot learn that it votes, and its
+// node does not become ready.
+void LeaderBalancer::keep_meta_leader_in_reach(Instant now) {
+  const Gossip& gossip = peers_.gossip();
+  const raft::Raft* core = shards_.driver().find(membership::kMetaGroup);
+  if (core == nullptr || core->leader() == nullptr || !members_.takes_part() ||
+      !gossip.misses_somebody(now)) {
+    return;
+  }
+  const membership::LedGroup group = members_.led(membership::kMetaGroup);
+  const std::vector<raft::Member>& voters = group.current.voters();
+  const auto fit = std::ranges::find_if(voters, [&](const raft::Member& member) {
+    return may_succeed(*core, group, member) && gossip.is_complete(member.node, now);
+  });
+  if (fit != voters.end()) {
+    // After a refusal, the next look tries again.
+    static_cast<void>(shards_.driver().transfer_leadership(membership::kMetaGroup, fit->replica));
+  }
+}
+
+bool LeaderBalancer::may_succeed(const raft::Raft& core, const membership::LedGroup& group,
+                                 const raft::Member& member) const {
+  return member.node != shards_.identity().node && group.target.is_voter(member.replica) &&
+         peers_.gossip().may_lead(member.node) && keeps_up(core, member.replica);
 }
 
 void LeaderBalancer::leave() {
@@ -79,8 +106,7 @@ std::optional<raft::ReplicaId> LeaderBalancer::successor(LocalShard& local) cons
   const NodeId home = members_.home_of(local.id);
   const Instant now = shards_.now();
   const auto is_fit = [&](const raft::Member& member) {
-    return member.node != self && group.target.is_voter(member.replica) &&
-           gossip.may_lead(member.node) && keeps_up(core, member.replica) &&
+    return may_succeed(core, group, member) &&
            local.leadership->processes().attachment_of(member.node) != records::Attachment();
   };
   const auto find = [&](const auto& is_it) {

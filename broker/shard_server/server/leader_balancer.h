@@ -1,6 +1,6 @@
 // The LeaderBalancer decides which node leads which shard. Leadership is spread over all nodes,
 // transferred before a node stops or loses its vote, and kept on nodes that reach all others
-// (P-20).
+// (P-20). The last rule also holds for the leader of the meta group.
 //
 // Owned by the shard server, used on its thread. Pure.
 #pragma once
@@ -34,6 +34,10 @@ class LeaderBalancer {
 
  private:
   void say_status(Instant now);
+  void keep_meta_leader_in_reach(Instant now);
+  // Returns whether the member could take over a group that is led here.
+  [[nodiscard]] bool may_succeed(const raft::Raft& core, const membership::LedGroup& group,
+                                 const raft::Member& member) const;
   // Returns whether this node stops, or is to lose its vote in a shard that it leads.
   [[nodiscard]] bool has_to_go(const LocalShard& local) const;
   // Returns the replica that should lead the shard instead of this node, if any.

@@ -98,6 +98,23 @@ TEST_F(LeadersTest, go_elsewhere_while_a_disk_hangs) {
   EXPECT_EQ(leaders().size(), kNodes);
 }
 
+// A node that restarts learns from that leader alone whether its replica of the group votes.
+TEST_F(LeadersTest, of_the_meta_group_go_to_a_node_that_reaches_all) {
+  const auto leads = [&](std::size_t node) {
+    return cluster_.server(node).shards().driver().find(membership::kMetaGroup)->leader() !=
+           nullptr;
+  };
+  cluster_.rounds(kRoundsOfTenSeconds);
+  std::size_t first = 0;
+  while (first < kNodes && !leads(first)) {
+    ++first;
+  }
+  ASSERT_LT(first, kNodes);
+  cluster_.cut(first, (first + 1) % kNodes);
+  cluster_.rounds(kRoundsOfTenSeconds);
+  EXPECT_TRUE(leads((first + 2) % kNodes));
+}
+
 // Followers learn of a commit only with the next message, while all others are told at once.
 TEST_F(LeadersTest, tell_others_soon_what_was_committed) {
   cluster_.rounds(kRoundsOfTenSeconds);
