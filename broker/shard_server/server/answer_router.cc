@@ -116,6 +116,17 @@ void AnswerRouter::note(Told& told) {
   }
 }
 
+// A late retained message is delivered, and shared groups promise no order.
+void AnswerRouter::drop_late(records::ForNode& message) {
+  BigEndianReader reader(as_bytes(message.record));
+  const auto record = records::take_record(reader);
+  if (!message.is_old && record && !record->retain && !record->is_for_groups_only &&
+      !record->has_expired()) {
+    probe_.message_overtaken(message.record);
+    message.is_old = true;
+  }
+}
+
 void AnswerRouter::receive(records::ForNode message) {
   BigEndianReader reader(as_bytes(message.record));
   const auto record = records::take_record(reader);

@@ -45,6 +45,8 @@ class AnswerRouter {
   void receive(Answers::One one);
   // Passes a QoS 0 message of another node to the fronts, unless it comes too late (P-22).
   void receive(records::ForNode message);
+  // Marks a message of a shard's lane, so that the front confirms it and delivers it to nobody.
+  void drop_late(records::ForNode& message);
 
  private:
   [[nodiscard]] records::PeerBatch& draft_for(NodeId node) {

@@ -10,6 +10,9 @@ using records::PeerBatch;
 
 namespace {
 
+// A smaller delay is jitter. To overtake, a client needs a commit, its answer and a further hop.
+constexpr std::chrono::milliseconds kOvertakingTimeMin(100);
+
 // Adds the peer batch's delay to the age of its messages. They may arrive after newer messages that
 // their receiver got at another node.
 void grow_older(PeerBatch& peer_batch, std::chrono::milliseconds age) {
@@ -97,7 +100,26 @@ void BatchExchange::receive(NodeId from, PeerBatch peer_batch) {
   if (heard.age > std::chrono::milliseconds(0)) {
     grow_older(peer_batch, heard.age);
   }
+  if (heard.age >= kOvertakingTimeMin) {
+    drop_given_up(from, peer_batch);
+  }
   read(from, peer_batch);
+}
+
+// P-22: a shard stops waiting for a node whose lease is stale. So the client of a will, or of a
+// message at QoS 2, may have published again while that was on its way here.
+void BatchExchange::drop_given_up(NodeId from, PeerBatch& peer_batch) {
+  for (Answers::One& one : peer_batch.answers) {
+    auto* message = std::get_if<records::ForNode>(&one.answer);
+    if (message == nullptr || message->sequence == records::LaneSequence()) {
+      continue;
+    }
+    const KnownShard* known = needs_.shards.known().find(message->shard);
+    if (known != nullptr && (!known->client().believes(from) ||
+                             !needs_.leases.is_fresh(known->id(), needs_.shards.now()))) {
+      needs_.router.drop_late(*message);
+    }
+  }
 }
 
 void BatchExchange::read(NodeId from, PeerBatch& peer_batch) {
