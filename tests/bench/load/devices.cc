@@ -51,7 +51,7 @@ bool Devices::run() {
     turn(true);
   }
   const std::uint64_t patience = std::min(deadline, now_ns() + to_ns(options_.drain_seconds));
-  while ((open_ > 0 || count_lost() > 0) && now_ns() < patience) {
+  while ((up_ < clients_.size() || open_ > 0 || count_lost() > 0) && now_ns() < patience) {
     turn(false);
   }
   report(true);
