@@ -18,10 +18,11 @@ class FileSize(BrokerTest):
             client.connect("kept", clean=False, properties={"session_expiry_interval": 600})
             client.subscribe("news", qos=1)
             log = max((broker.folder / "godwit-data" / "rows").glob("*.log"))
-            most = log.stat().st_size + len(PAYLOAD)
+            # The markers are rewritten at any time, so the limit must lie behind their end.
+            most = max(log.stat().st_size, (broker.folder / "godwit-data" / "markers").stat().st_size) + len(PAYLOAD)
             resource.prlimit(broker.process.pid, resource.RLIMIT_FSIZE, (most, most))
             with self.assertRaises(Closed):
-                for _ in range(10):
+                for _ in range(most // len(PAYLOAD) + 10):
                     client.publish("news", PAYLOAD, qos=1)
         self.assertEqual(broker.join(), EXIT_DISK)
         [failure] = broker.events("disk_failed")
