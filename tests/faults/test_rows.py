@@ -92,6 +92,15 @@ class Godwit(unittest.TestCase):
                 repeats.append(result["repeats"])
         self.assertEqual(broker.bad_end, "")
 
+    def test_clients_that_outlive_their_process_keep_to_their_rate(self):
+        spec = BROKERS["godwit"].configured("durable")
+        with Broker(spec, places(), PortSource(), settle_seconds=0) as broker, durable.journal() as journal:
+            load = measure.Load(places()["@LOAD@"], broker)
+            result = load.run(mode="durable", online=2, journal=journal, rate=200, count=100,
+                              **scene.clients_of(spec, protocol=5))
+            self.assertEqual(scene.publishes(journal).answered, 100)
+        self.assertGreaterEqual(result["elapsed_s"], 99 / 200)
+
 
 def add_test(row):
     setattr(Godwit, f"test_{row.number}_{row.story.__name__}", lambda self: self.check(row))
@@ -118,8 +127,9 @@ class CutOffWhileTheDiskHangs(power.ForgetfulDisk):
     """The power fails as soon as a publish is acknowledged that cannot be on disk. At a random
     moment, a fast disk may already have everything that was acknowledged."""
 
-    # At full speed, the broker may have stopped reading before the disk hangs.
-    CLIENTS = Killed.CLIENTS | {"rate": 500}
+    # At full speed, the broker stops reading a moment after the disk hangs, or even before. The
+    # clients end after `drain` seconds of silence, which a busy machine must not cause.
+    CLIENTS = {"rate": 500, "drain": 5}
 
     def cycle(self, stage, number):
         self._stage = stage

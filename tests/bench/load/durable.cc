@@ -173,6 +173,10 @@ bool Durable::publish_some(std::uint64_t now) {
   if (all_published(now)) {
     return false;
   }
+  const double due = options_.rate_per_second * static_cast<double>(now - begin_.time_ns) / 1e9;
+  const auto is_due = [&] {
+    return options_.rate_per_second == 0 || static_cast<double>(begun_) < due;
+  };
   bool more = false;
   // A different publisher begins each turn, so that all get the same share.
   next_publisher_ = next_publisher_ + 1 < options_.publishers ? next_publisher_ + 1 : 0;
@@ -183,7 +187,7 @@ bool Durable::publish_some(std::uint64_t now) {
     OpenPublishes& open = clients_.open(index);
     const std::uint32_t window = std::min<std::uint32_t>(window_, connection.receive_maximum);
     while (publisher.left > 0 && open.size() < window && connection.phase == Phase::kUp &&
-           !connection.blocked) {
+           !connection.blocked && is_due()) {
       if (connection.output.size() >= kGatheredBytesMax) {
         more = true;
         break;
@@ -196,6 +200,7 @@ bool Durable::publish_some(std::uint64_t now) {
       note(record, now);
       send(index, open.in_order().back(), false);
       --publisher.left;
+      ++begun_;
     }
   }
   return more;

@@ -89,6 +89,7 @@ class Durable final : public FleetListener {
   std::uint32_t lost_publishers_ = 0;
   std::uint32_t lost_subscribers_ = 0;
   std::uint32_t next_publisher_ = 0;
+  std::uint64_t begun_ = 0;    // The new publishes of this run.
   std::uint64_t damaged_ = 0;  // Another topic, QoS or payload than was published.
   std::uint64_t deadline_ns_ = 0;
   Findings before_;

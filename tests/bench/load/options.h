@@ -67,7 +67,7 @@ struct Options {
   std::uint32_t publishers = 1;
   std::uint32_t subscribers = 1;
   // Closed loop: the number of publishes of one publisher that may be in flight (undelivered or, at
-  // QoS 1 and 2, unacknowledged). Not used when rate_per_second is set.
+  // QoS 1 and 2, unacknowledged). With rate_per_second, only `durable` uses it.
   std::uint32_t window = 100;
   // Closed loop of pubsub: 1 lets only unacknowledged publishes count in the window.
   std::uint32_t answers_only = 0;
