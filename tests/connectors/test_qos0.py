@@ -10,6 +10,7 @@ from kit import mqtt_packets as mqtt
 
 MESSAGES = int(os.environ.get("GODWIT_CONNECTOR_MESSAGES", 100_000))
 KEPT = {"clean": False, "properties": {"session_expiry_interval": 3600}}
+NO_RETAINED_MESSAGES = 2 << 4  # The subscription option Retain Handling.
 
 
 class Connectors(ConnectorTest):
@@ -68,7 +69,9 @@ class Connectors(ConnectorTest):
 class Clients(ConnectorTest):
     def test_retained_values_keep_their_order_whatever_their_qos(self):
         godwit = self.start_godwit('beat = "fixed"\n[[queue]]\nclient_id = "logger"\nqueue_qos0 = true\n', 3)
-        logger = self.client(godwit.ports[0], "t/#", client_id="logger", **KEPT)
+        logger = self.client(godwit.ports[0], client_id="logger", **KEPT)
+        # A value at QoS 0 that is written during the subscription's read could come as a retained message too.
+        self.assertEqual(logger.subscribe("t/#", qos=1 | NO_RETAINED_MESSAGES), [1])
         for topic in map("t/{}".format, range(20)):
             device = self.client(godwit.ports[1])
             device.send(b"".join(mqtt.packet(mqtt.PUBLISH, 1 | qos << 1, mqtt.text(topic) + b"\0\1" * qos + b"\0%d" % qos) for qos in (0, 1)))
