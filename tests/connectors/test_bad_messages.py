@@ -173,6 +173,8 @@ class SkipsInACluster(Skips, SteeredCluster):
 
     def test_a_skip_waits_for_the_next_owner(self):
         former, first = self.hold_up()
+        # The edge node could pass a request to the node that stops, and answer 503.
+        self.admin = self.admin_at(next(node for node in self.nodes if node is not former))
         former.stop()
         self.wait(lambda: self.owner() not in (former.address, None), "the next owner")
         self.assertEqual(self.act("skip", id=first)["skipped"], 1)
