@@ -19,10 +19,6 @@ struct LeaderRules {
   // log in, and a lower session expiry. A replica of an earlier version would ignore them and end
   // up with another state, so no entry gets a verdict while there is such a replica.
   bool writes_verdicts = true;
-  // A replica of an earlier version would also ignore Acks::count_until_fenced. Any client can
-  // cause the case in which the flag matters, so it stays off until every other node has reported
-  // its version.
-  bool counts_late_acks = false;
   LateReceivers late_receivers{0};
 };
 

@@ -256,7 +256,9 @@ void Leadership::complete(records::Entry& entry, Instant now) {
     if (opens != nullptr && opens->attachment == records::Attachment()) {
       opens->attachment = attachment_;
     } else if (auto* acks = std::get_if<records::Acks>(&command)) {
-      acks->count_until_fenced = needs_.rules.counts_late_acks;
+      // At level 1 any replica may be rolled back to 0.1.0, and then ignore the flag in this entry.
+      acks->count_until_fenced =
+          !needs_.identity.is_clustered || needs_.identity.level >= membership::kChangesLevel;
     } else if (auto* batch = std::get_if<records::PublishBatch>(&command);
                batch != nullptr && needs_.identity.is_clustered) {
       needs_.rules.late_receivers.add_to(*batch, needs_.identity.node, now);

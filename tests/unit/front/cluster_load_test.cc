@@ -55,27 +55,40 @@ TEST_F(ClusterLoad, the_deadline_of_a_connect_counts_from_its_turn) {
   EXPECT_EQ(clients.back()->expect<mqtt::Connack>().reason_code, mqtt::ReasonCode::kSuccess);
 }
 
-// The client is back at another node before its acknowledgements have reached the shard.
-TEST_F(ClusterLoad, what_was_acknowledged_on_a_cut_connection_does_not_come_again) {
-  testkit::TestClient& publisher = cluster_.connect(2, "publisher", {});
-  for (const std::string id : {"a", "b", "c", "d", "e", "f"}) {
-    testkit::TestClient& before = cluster_.connect(0, id, testkit::persistent_v5());
-    cluster_.subscribe(before, id, mqtt::Qos::kAtLeastOnce);
-    cluster_.send(publisher, testkit::make_publish(id, "first", mqtt::Qos::kAtLeastOnce, 1));
-    cluster_.send(publisher, testkit::make_publish(id, "second", mqtt::Qos::kAtLeastOnce, 2));
-    const auto messages = before.take_publishes();
-    ASSERT_EQ(messages.size(), 2U);
+// Returns what a client gets that acknowledges the first of two messages, and is back at another
+// node before that has reached the shard.
+std::vector<std::string> after_a_cut(testkit::BrokerCluster& cluster, const std::string& id) {
+  testkit::TestClient& publisher = cluster.connect(2, "publisher for " + id, {});
+  testkit::TestClient& before = cluster.connect(0, id, testkit::persistent_v5());
+  cluster.subscribe(before, id, mqtt::Qos::kAtLeastOnce);
+  cluster.send(publisher, testkit::make_publish(id, "first", mqtt::Qos::kAtLeastOnce, 1));
+  cluster.send(publisher, testkit::make_publish(id, "second", mqtt::Qos::kAtLeastOnce, 2));
+  const auto messages = before.take_publishes();
+  EXPECT_EQ(messages.size(), 2U);
 
-    cluster_.hold(0, 1, Streams::kPeerBatches);
-    before.send(testkit::make_ack(mqtt::PacketType::kPuback, messages[0].packet_id));
-    before.drop();
-    testkit::TestClient& after = cluster_.node(1).open();
-    after.send_connect(id, testkit::persistent_v5());
-    cluster_.pass(std::chrono::milliseconds(200));
-    cluster_.mend();
-    cluster_.pass(std::chrono::milliseconds(200));
-    EXPECT_THAT(testkit::texts_of(after.take_publishes()), testing::ElementsAre("second")) << id;
+  cluster.hold(0, 1, testkit::BrokerCluster::Streams::kPeerBatches);
+  cluster.hold(0, 2, testkit::BrokerCluster::Streams::kPeerBatches);
+  before.send(testkit::make_ack(mqtt::PacketType::kPuback, messages.at(0).packet_id));
+  before.drop();
+  testkit::TestClient& after = cluster.node(1).open();
+  after.send_connect(id, testkit::persistent_v5());
+  cluster.pass(std::chrono::milliseconds(200));
+  cluster.mend();
+  cluster.pass(std::chrono::milliseconds(200));
+  return testkit::texts_of(after.take_publishes());
+}
+
+TEST_F(ClusterLoad, what_was_acknowledged_on_a_cut_connection_does_not_come_again) {
+  for (const std::string id : {"a", "b", "c", "d", "e", "f"}) {
+    EXPECT_THAT(after_a_cut(cluster_, id), testing::ElementsAre("second")) << id;
   }
+}
+
+// A replica that is rolled back to 0.1.0 would not count it, and differ from the others for good.
+TEST(ClusterAtLevel1, counts_no_acknowledgement_that_comes_after_a_takeover) {
+  testkit::BrokerCluster cluster({}, {}, 1);
+  cluster.pass(std::chrono::seconds(5));
+  EXPECT_THAT(after_a_cut(cluster, "a"), testing::ElementsAre("first", "second"));
 }
 
 TEST_F(ClusterLoad, large_publishes_take_turns_and_a_small_one_passes_them) {

@@ -59,7 +59,6 @@ void Proposer::partners_changed() {
                 [&](const auto& one) { return std::ranges::count(partners, one.first) == 0; });
   rules_.writes_verdicts =
       std::ranges::all_of(knows_verdicts_, [](const auto& one) { return one.second; });
-  rules_.counts_late_acks = rules_.writes_verdicts && knows_verdicts_.size() == partners.size();
 }
 
 void Proposer::lead(LocalShard& local) {

@@ -20,8 +20,7 @@ class Proposer {
         peers_(peers),
         router_(router),
         performer_(performer),
-        rules_{.counts_late_acks = !shards.identity().is_clustered,
-               .late_receivers = LateReceivers(shards.identity().shard_count)} {}
+        rules_{.late_receivers = LateReceivers(shards.identity().shard_count)} {}
 
   // These functions set the LeaderRules; ShardServer describes the first two.
   void use(const access::Logins* logins, bool is_incomplete);
