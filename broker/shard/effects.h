@@ -103,6 +103,7 @@ struct Effects {
   std::uint64_t dead_letters_lost = 0;  // They could not be made, or a queue had no room for them.
   std::uint64_t sessions_expired = 0;
   std::uint64_t sessions_abandoned = 0;  // Sessions ended because their user cannot log in.
+  bool had_verdict = false;              // See records::has_verdict.
   bool wants_deliveries = true;          // A follower sends none. `clear` keeps this.
   // The owner sets this while an operator traces; `clear` keeps it. The traces hear of each drop.
   std::shared_ptr<const session::Traces> traces;
@@ -117,6 +118,7 @@ struct Effects {
     dead_letters_lost = 0;
     sessions_expired = 0;
     sessions_abandoned = 0;
+    had_verdict = false;
   }
 };
 

@@ -106,6 +106,7 @@ Result<void, ApplyError> Shard::apply(std::uint64_t index, ByteView bytes, Effec
   counters_.is_level_4 = counters_.is_level_4 || entry->is_level_4;
   counters_.applied = index;
   entry_.effects = &effects;
+  effects.had_verdict = records::has_verdict(*entry);
   entry_.denials = std::move(entry->denials);
   entry_.denials_hide_nothing = entry->denials_hide_nothing;
   std::ranges::for_each(entry->cutoffs, [this](const records::Cutoff& one) { raise(one); });

@@ -34,6 +34,7 @@ inline constexpr std::uint32_t kNewestLevel = kLevels.back().level;
 // The enumerators are in the order of kFeatures.
 enum class Feature : std::uint8_t {
   kChanges,
+  kLateAcknowledgements,
   kSpread,
   kEdgeNodes,
   kLargePayloads,
@@ -69,6 +70,7 @@ struct FeatureRow {
 };
 inline constexpr auto kFeatures = std::to_array<FeatureRow>({
     {Feature::kChanges, kChangesLevel, "Changes of members, and stored users, rules and bans"},
+    {Feature::kLateAcknowledgements, kChangesLevel, "PUBACKs that count after a reconnect"},
     {Feature::kSpread, 3, "Three copies of each shard, and more than five storage nodes"},
     {Feature::kEdgeNodes, 3, "Edge nodes"},
     {Feature::kLargePayloads, 3, "Large payloads that travel in pieces"},

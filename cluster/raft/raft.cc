@@ -106,6 +106,12 @@ void Raft::snapshot_sent(ReplicaId to, std::optional<LogPosition> sent) {
   }
 }
 
+void Raft::withheld(ReplicaId to, LogIndex first) {
+  if (auto* leading = std::get_if<Leader>(&role_)) {
+    leading->withheld(self_, to, first);
+  }
+}
+
 void Raft::unreachable(ReplicaId replica) {
   if (auto* leading = std::get_if<Leader>(&role_)) {
     leading->unreachable(replica);

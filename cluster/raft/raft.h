@@ -59,6 +59,9 @@ class Raft {
   void compacted(LogIndex index);
   // Reports that a snapshot that ready() asked for was sent to the peer, or could not be sent.
   void snapshot_sent(ReplicaId to, std::optional<LogPosition> sent);
+  // Reports that an append to `to`, with the entries from `first` on, was not sent and never may
+  // be. The peer gets a snapshot instead.
+  void withheld(ReplicaId to, LogIndex first);
   // Reports that messages to `replica` did not arrive. A leader then sends it one append at a time
   // until it answers.
   void unreachable(ReplicaId replica);

@@ -355,9 +355,16 @@ void Driver::fetch(Group& group, const raft::Fetch& fetch) {
   }
 }
 
-void Driver::post(const Group& group, std::vector<raft::Message> messages, Gathered& gathered) {
+void Driver::post(Group& group, std::vector<raft::Message> messages, Gathered& gathered) {
   for (raft::Message& message : messages) {
-    if (const auto node = group.address_of(message.to)) {
+    const auto node = group.address_of(message.to);
+    if (!node) {
+      continue;
+    }
+    if (const auto* append = std::get_if<raft::AppendRequest>(&message.body);
+        append != nullptr && !ports_.transport.may_send(*node, group.id, append->entries)) {
+      group.raft.withheld(message.to, next(append->previous.index));
+    } else {
       gathered.frames[*node].messages.push_back(std::move(message));
     }
   }

@@ -162,7 +162,7 @@ class Driver {
   bool serve(Group& group, Gathered& gathered);
   // Performs the actions in one Ready of a group.
   void perform(Group& group, raft::Ready ready, Gathered& gathered);
-  void post(const Group& group, std::vector<raft::Message> messages, Gathered& gathered);
+  void post(Group& group, std::vector<raft::Message> messages, Gathered& gathered);
   void fetch(Group& group, const raft::Fetch& fetch);
   // Sends the snapshots that wait, as far as their nodes have room.
   void send_snapshots();

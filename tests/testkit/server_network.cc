@@ -6,12 +6,22 @@
 #include <bitset>
 #include <utility>
 
+#include "broker/records/commands/command_codec.h"
 #include "broker/records/peers/peer_batch_codec.h"
 
 namespace godwit::shard_server {
 namespace {
 
 constexpr Duration kStep = std::chrono::milliseconds(20);
+
+bool carries_verdict(const raft::Message& message) {
+  const auto* append = std::get_if<raft::AppendRequest>(&message.body);
+  return append != nullptr && message.group != membership::kMetaGroup &&
+         std::ranges::any_of(append->entries, [](const raft::Entry& entry) {
+           return entry.kind == raft::EntryKind::kCommand &&
+                  records::has_verdict(records::decode_entry(entry.bytes()).value());
+         });
+}
 
 }  // namespace
 
@@ -79,7 +89,7 @@ std::optional<ServerNetwork::Link> ServerNetwork::link_now(std::size_t from, std
   const membership::Node* node = state ? state->find_member(other.address) : nullptr;
   const bool is_member = node != nullptr && node->id == id_at(to) && node->may_have(other.disk);
   return Link{is_member ? id_at(to) : NodeId(kFirstGuest + to), id_at(from), id_at(to),
-              server_at_(to)->shards().identity().process};
+              server_at_(to)->shards().identity().process, to != rolls_back_ || !is_rolled_back_};
 }
 
 ServerNetwork::Footing ServerNetwork::footing_of(std::size_t node) const {
@@ -100,7 +110,8 @@ void ServerNetwork::review_link(std::size_t from, std::size_t to) {
     server.unreachable(former->as);
   }
   if (link && former != link) {
-    server.members().connected({address_at(to), link->as, link->process.bytes});
+    server.members().connected(
+        {address_at(to), link->as, link->process.bytes, link->knows_verdicts});
   } else if (former != link) {
     server.members().disconnected(address_at(to), membership::Contact::kSilent);
   }
@@ -156,6 +167,7 @@ void ServerNetwork::ended(std::size_t node) {
       told(other).unreachable(last_ids_.at(node));
     }
   }
+  is_rolled_back_ = is_rolled_back_ != (node == rolls_back_);
   links_.at(node) = {};
   dialed_.at(node).reset();
   reviewed_.at(node).reset();
@@ -165,7 +177,18 @@ void ServerNetwork::ended(std::size_t node) {
 
 // --- out -----------------------------------------------------------------------------------------
 
+void ServerNetwork::look_for_verdicts(std::size_t node, const ToPeers& to_peers) {
+  for (const auto& [to, frame] : to_peers.frames) {
+    const auto place = is_rolled_back_ ? reached(node, to) : std::nullopt;
+    if (place && !links_.at(node).at(*place)->knows_verdicts &&
+        std::ranges::any_of(frame.messages, carries_verdict)) {
+      problem_ = "a node that was rolled back is sent a verdict";
+    }
+  }
+}
+
 void ServerNetwork::take_from(std::size_t node, ToPeers to_peers, Instant now) {
+  look_for_verdicts(node, to_peers);
   if (to_peers.acquaintances) {
     dialed_.at(node) = std::move(to_peers.acquaintances->addresses);
     reviewed_.at(node).reset();

@@ -74,6 +74,9 @@ class ServerNetwork {
   enum class Streams : std::uint8_t { kBoth, kFrames, kPeerBatches };
   void hold(std::size_t one, std::size_t other, Streams streams = Streams::kBoth);
   void delay_frames_to(std::size_t node, Duration delay) { frame_delays_[node] = delay; }
+  // The other nodes take every second process at this place for one of 0.1.0, and must send it no
+  // verdict. The first such process is the next one.
+  void roll_back_in_turns(std::size_t node) { rolls_back_ = node; }
   // Ends the faults of all links.
   void mend();
   // Reports the end of a process: data on its way to it is lost, and the other nodes are notified.
@@ -114,6 +117,7 @@ class ServerNetwork {
     NodeId own_id;
     NodeId other_id;
     records::LaneId process;
+    bool knows_verdicts = true;
     friend bool operator==(const Link&, const Link&) = default;
   };
   // The links of a place stay as they are while its Footing does, and it dials the same addresses.
@@ -186,6 +190,7 @@ class ServerNetwork {
   [[nodiscard]] bool accepts(std::size_t to, std::size_t from, NodeId sender) const {
     return connected(from, to) && reached(to, sender) == from;
   }
+  void look_for_verdicts(std::size_t node, const ToPeers& to_peers);
   void send(std::size_t node, const ReportTo& report, Instant now);
   void deliver_reports(Instant now);
   void send(std::size_t node, BatchTo peer_batch, Instant now);
@@ -205,6 +210,8 @@ class ServerNetwork {
   std::array<bool, kAddresses> cut_off_{};
   std::array<bool, kAddresses> has_news_{};
   std::array<bool, kAddresses> frozen_{};
+  std::optional<std::size_t> rolls_back_;
+  bool is_rolled_back_ = false;
   std::vector<Way> ways_;
   std::map<std::size_t, Duration> frame_delays_;  // By receiver.
   std::list<Sent<replica::Frame>> frames_;

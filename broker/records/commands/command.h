@@ -2,6 +2,7 @@
 // explained in proto/shard/v1/commands.proto.
 #pragma once
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <variant>
@@ -392,5 +393,16 @@ struct Entry {
   bool denials_hide_nothing = false;  // A denied message hides no retained one (level 4).
   friend bool operator==(const Entry&, const Entry&) = default;
 };
+
+// Verdicts are decisions that the leader writes into entries: denials, a user who can no longer log
+// in, and a lower session expiry. Version 0.1.0 ignores them, and would end up with another state.
+[[nodiscard]] inline bool has_verdict(const Entry& entry) {
+  return !entry.denials.empty() || std::ranges::any_of(entry.commands, [](const Command& command) {
+    const auto* open = std::get_if<Open>(&command);
+    const auto* attach = std::get_if<Attach>(&command);
+    return (open != nullptr && open->gone_user_name) ||
+           (attach != nullptr && attach->expiry_seconds_max);
+  });
+}
 
 }  // namespace godwit::records

@@ -19,6 +19,7 @@ struct LeaseProgress {
   raft::LogIndex index;
   bool leads = false;
   bool changes_routes = false;
+  bool has_verdict = false;                       // See ShardReplica::has_fragile_verdict.
   std::optional<records::Attachment> attachment;  // Set if the leader here may renew its own lease.
 };
 

@@ -128,6 +128,7 @@ enum class Mutant : std::uint32_t {
   kParkedInAnyOrder = 743,       // A returning shard mixes up what different shards have parked.
   kForgetsQos0Queues = 745,      // After a start, no front knows which queues take QoS 0.
   kStaysDownWithLease = 755,     // The new leader of a lost shard refuses work for a moment.
+  kSendsVerdictsToAll = 760,     // A node that was rolled back gets entries that it misreads.
 };
 
 }  // namespace godwit::shard_server

@@ -15,9 +15,7 @@ struct LeaderRules {
   std::optional<access::Policy> policy;    // If it is empty, only grants restrict a queue.
   bool may_lack_rules = false;             // Some stored rules may not have reached this node.
   bool has_room = true;                    // There is memory for another persistent session.
-  // Verdicts are decisions that the leader writes into entries: denials, users who can no longer
-  // log in, and a lower session expiry. A replica of an earlier version would ignore them and end
-  // up with another state, so no entry gets a verdict while there is such a replica.
+  // It is false while a replica would ignore them (records::has_verdict), and need a snapshot.
   bool writes_verdicts = true;
   LateReceivers late_receivers{0};
 };

@@ -258,7 +258,7 @@ void Leadership::complete(records::Entry& entry, Instant now) {
     } else if (auto* acks = std::get_if<records::Acks>(&command)) {
       // At level 1 any replica may be rolled back to 0.1.0, and then ignore the flag in this entry.
       acks->count_until_fenced =
-          !needs_.identity.is_clustered || needs_.identity.level >= membership::kChangesLevel;
+          !needs_.identity.is_clustered || needs_.identity.has(Feature::kLateAcknowledgements);
     } else if (auto* batch = std::get_if<records::PublishBatch>(&command);
                batch != nullptr && needs_.identity.is_clustered) {
       needs_.rules.late_receivers.add_to(*batch, needs_.identity.node, now);

@@ -1,11 +1,31 @@
 #include "broker/shard_server/peers/raft_sender.h"
 
+#include <algorithm>
 #include <iterator>
 
 #include "base/check.h"
+#include "broker/records/commands/command_codec.h"
+#include "broker/shard_server/common/mutant.h"
+#include "broker/shard_server/common/settings.h"
 #include "broker/shard_server/peers/incoming_snapshots.h"
+#include "cluster/membership/state.h"
 
 namespace godwit::shard_server {
+
+bool RaftSender::may_send(NodeId to, raft::GroupId group,
+                          std::span<const raft::Entry> entries) const {
+  if (!ignoring_verdicts_.contains(to) || group == membership::kMetaGroup ||
+      planted(Mutant::kSendsVerdictsToAll)) {
+    return true;
+  }
+  return std::ranges::none_of(entries, [](const raft::Entry& entry) {
+    if (entry.kind != raft::EntryKind::kCommand) {
+      return false;
+    }
+    const auto decoded = records::decode_entry(entry.bytes());
+    return decoded && records::has_verdict(*decoded);
+  });
+}
 
 void RaftSender::send(NodeId to, replica::Frame frame) {
   std::vector<raft::Message>& messages = output_.frames[to].messages;

@@ -1,11 +1,13 @@
 // The RaftSender is the transport of the Raft driver. It collects the messages and the snapshots
-// for other nodes, which leave at the end of the turn.
+// for other nodes, which leave at the end of the turn. A node that was rolled back to 0.1.0 gets no
+// entry with a verdict (ADR 0076).
 //
 // Owned by PeerNodes, used on the shard server's thread. Pure.
 #pragma once
 
 #include <map>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "base/random.h"
@@ -19,6 +21,10 @@ class RaftSender final : public replica::Transport {
   RaftSender(ToPeers& output, Random& random, std::size_t chunk_bytes)
       : output_(output), random_(random), chunk_bytes_(chunk_bytes) {}
 
+  // Returns the storage nodes that were last met with a version that ignores verdicts.
+  [[nodiscard]] std::set<NodeId>& ignoring_verdicts() { return ignoring_verdicts_; }
+  [[nodiscard]] bool may_send(NodeId to, raft::GroupId group,
+                              std::span<const raft::Entry> entries) const override;
   void send(NodeId to, replica::Frame frame) override;
   // Opens the stored state of a group for the `send_snapshot` that follows. Returns nothing if no
   // state is stored yet.
@@ -36,6 +42,7 @@ class RaftSender final : public replica::Transport {
   // Holds the newest snapshot in transit to each remote replica.
   std::map<std::pair<raft::GroupId, raft::ReplicaId>, replica::SnapshotId> sending_;
   std::optional<replica::StoredState> opened_;
+  std::set<NodeId> ignoring_verdicts_;
 };
 
 }  // namespace godwit::shard_server

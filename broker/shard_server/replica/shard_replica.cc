@@ -13,6 +13,9 @@ namespace godwit::shard_server {
 
 namespace {
 
+// After a crash, a node that is rolled back applies the entries that its saved state lacks.
+constexpr Duration kVerdictUnwrittenMax = std::chrono::milliseconds(100);
+
 // Limit on a shard's cache of stored messages. A node has 64 shards, and may have little memory.
 constexpr std::size_t kCachedBytesMax = std::size_t{1} << 20U;
 
@@ -98,9 +101,13 @@ Result<void, shard::ApplyError> ShardReplica::apply(const raft::Entry& entry,
   }
   changed_ = changed_.value_or(now);
   const Duration quiet = limits_.unwritten_time_max;
-  save_at_ = has_much_unwritten(shard(), limits_)
-                 ? now
-                 : std::min(now + quiet, *changed_ + limits_.busy_save_factor * quiet);
+  if (has_fragile_verdict()) {
+    verdict_due_ = std::min(verdict_due_, now + kVerdictUnwrittenMax);
+  }
+  save_at_ =
+      has_much_unwritten(shard(), limits_)
+          ? now
+          : std::min({now + quiet, *changed_ + limits_.busy_save_factor * quiet, verdict_due_});
   for (const shard::Event& event : effects_.events) {
     if (const auto* stored = std::get_if<shard::RetainedStored>(&event)) {
       BigEndianReader reader(as_bytes(stored->record));
@@ -144,6 +151,7 @@ replica::StateWrite ShardReplica::save() {
   CHECK(!saving());
   saving_ = applied_.last.index;
   changed_.reset();
+  verdict_due_ = kNever;
   raft::SnapshotMeta applied = applied_;
   if (planted(Mutant::kAppliesTwice) && applied.last.index > raft::LogIndex(1)) {
     applied.last.index = raft::previous(applied.last.index);

@@ -82,6 +82,12 @@ class ShardReplica {
 
   // --- saving the state ------------------------------------------------------------------------
 
+  // Returns true if the entry just applied has a verdict, and a node may still return with 0.1.0.
+  // Each replica should then apply and save it soon.
+  [[nodiscard]] bool has_fragile_verdict() const {
+    return effects_.had_verdict && identity_.is_clustered &&
+           identity_.level == membership::kFirstLevel;
+  }
   // Returns kNever if nothing has changed, or if the previous write has not finished.
   [[nodiscard]] Instant next_save() const { return changed_ && !saving() ? save_at_ : kNever; }
   [[nodiscard]] bool is_save_due(Instant now) const { return now >= next_save(); }
@@ -111,6 +117,7 @@ class ShardReplica {
   std::optional<raft::LogIndex> saving_;
   std::optional<Instant> changed_;  // When the oldest change that is not written was made.
   Instant save_at_;
+  Instant verdict_due_ = kNever;  // A verdict that 0.1.0 might replay is to be saved by then.
   ShardClock clock_;
   const raft::LogIndex read_back_;  // Entries up to this index are older than this process.
   bool follows_ = false;

@@ -324,7 +324,7 @@ void ShardServer::end_turn() {
   }
   // The committed entries have made room for new ones.
   proposer_.propose();
-  leases_.hurry_routes();
+  leases_.hurry_commits();
   if (has_work()) {
     shards_.driver().continue_turn();
   }

@@ -28,6 +28,7 @@ class Leader {
   Result<void, Refusal> append_reply(Self& self, ReplicaId from, const AppendReply& reply);
   Result<void, Refusal> heartbeat_reply(Self& self, ReplicaId from, const HeartbeatReply& reply);
   void fetched(Self& self, Fetched fetched);
+  void withheld(Self& self, ReplicaId to, LogIndex first);
   void snapshot_sent(ReplicaId to, std::optional<LogPosition> sent);
   void unreachable(ReplicaId replica);
   void delayed(const Self& self) { delayed_at_ = self.now; }

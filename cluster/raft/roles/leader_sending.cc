@@ -10,6 +10,15 @@
 #include "cluster/raft/roles/leader.h"
 
 namespace godwit::raft {
+namespace {
+
+void want_snapshot(Self& self, Progress& progress) {
+  self.probe.snapshot_wanted();
+  progress.await_snapshot();
+  self.snapshots.push_back(progress.replica());
+}
+
+}  // namespace
 
 void Leader::begin_round(Self& self) {
   const Round round = rounds_.begin(self.now);
@@ -46,9 +55,7 @@ void Leader::send_entries(Self& self, Progress& progress) {
       return;
     }
     if (first < log.first_on_disk()) {
-      self.probe.snapshot_wanted();
-      progress.await_snapshot();
-      self.snapshots.push_back(progress.replica());
+      want_snapshot(self, progress);
       return;
     }
     if (first <= log.memory_start().index) {
@@ -71,9 +78,7 @@ void Leader::fetched(Self& self, Fetched fetched) {
   }
   wants_flush_ = true;
   if (fetched.entries.empty()) {
-    self.probe.snapshot_wanted();
-    progress->await_snapshot();
-    self.snapshots.push_back(fetched.to);
+    want_snapshot(self, *progress);
     return;
   }
   progress->fetched();
@@ -81,6 +86,14 @@ void Leader::fetched(Self& self, Fetched fetched) {
   CHECK(fetched.entries.size() <= self.options.append_entries_max);
   if (next(fetched.previous.index) == progress->next_index()) {
     send_append(self, *progress, fetched.previous, std::move(fetched.entries));
+  }
+}
+
+void Leader::withheld(Self& self, ReplicaId to, LogIndex first) {
+  if (Progress* progress = peer(to);
+      progress != nullptr && progress->state() != ProgressState::kSnapshot) {
+    progress->probe_from(first);
+    want_snapshot(self, *progress);
   }
 }
 

@@ -85,10 +85,17 @@ TEST_F(ClusterLoad, what_was_acknowledged_on_a_cut_connection_does_not_come_agai
 }
 
 // A replica that is rolled back to 0.1.0 would not count it, and differ from the others for good.
-TEST(ClusterAtLevel1, counts_no_acknowledgement_that_comes_after_a_takeover) {
+TEST(ClusterAtLevel1, counts_an_acknowledgement_that_comes_after_a_takeover_only_at_level_2) {
   testkit::BrokerCluster cluster({}, {}, 1);
   cluster.pass(std::chrono::seconds(5));
   EXPECT_THAT(after_a_cut(cluster, "a"), testing::ElementsAre("first", "second"));
+
+  cluster.node(0).shards().server().members().ask_for_level();
+  cluster.pass(std::chrono::seconds(2));
+  ASSERT_EQ(cluster.node(0).shards().server().shards().identity().level, 2U);
+  for (const std::string id : {"b", "c", "d", "e", "f"}) {
+    EXPECT_THAT(after_a_cut(cluster, id), testing::ElementsAre("second")) << id;
+  }
 }
 
 TEST_F(ClusterLoad, large_publishes_take_turns_and_a_small_one_passes_them) {

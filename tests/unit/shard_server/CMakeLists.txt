@@ -5,5 +5,5 @@ add_room_test(shard_server LABELS pure
           publisher_epochs_test.cc reads_test.cc rebalancer_test.cc replacement_test.cc
           shard_client_test.cc shard_clock_test.cc shard_server_test.cc shard_turn_test.cc
           snapshot_test.cc stored_member_test.cc subscriptions_test.cc
-          edge_members_test.cc spread_backup_test.cc witnesses_test.cc
+          edge_members_test.cc spread_backup_test.cc verdicts_test.cc witnesses_test.cc
   MAY_USE host_testkit)

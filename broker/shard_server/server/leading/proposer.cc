@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 #include <utility>
 
 #include "base/check.h"
@@ -48,17 +49,20 @@ void Proposer::set_policy(const access::Policy& policy) {
 }
 
 void Proposer::met(NodeId node, bool knows_verdicts) {
-  knows_verdicts_[node] = knows_verdicts;
+  if (std::set<NodeId>& ignoring = peers_.raft_sender().ignoring_verdicts(); knows_verdicts) {
+    ignoring.erase(node);
+  } else {
+    ignoring.insert(node);
+  }
   partners_changed();
 }
 
 void Proposer::partners_changed() {
   std::vector<NodeId> partners = peers_.sessions().partners();
   std::erase_if(partners, is_edge);  // They apply no entries.
-  std::erase_if(knows_verdicts_,
-                [&](const auto& one) { return std::ranges::count(partners, one.first) == 0; });
-  rules_.writes_verdicts =
-      std::ranges::all_of(knows_verdicts_, [](const auto& one) { return one.second; });
+  std::set<NodeId>& ignoring = peers_.raft_sender().ignoring_verdicts();
+  std::erase_if(ignoring, [&](NodeId node) { return std::ranges::count(partners, node) == 0; });
+  rules_.writes_verdicts = ignoring.empty();
 }
 
 void Proposer::lead(LocalShard& local) {

@@ -4,7 +4,6 @@
 // Owned by the shard server, used on its thread. Pure.
 #pragma once
 
-#include <map>
 #include <optional>
 
 #include "broker/shard_server/peers/peer_nodes.h"
@@ -71,7 +70,6 @@ class Proposer {
   Gathering gathering_;
   bool gathers_ = false;  // A shard waits for the end of the gathering.
   Instant next_acks_ = Instant::min();
-  std::map<NodeId, bool> knows_verdicts_;  // Has each partner that has connected so far.
   std::optional<ShardId> first_;  // The shard that proposes first; set while a full entry waits.
 };
 

@@ -363,6 +363,7 @@ void LeaseExchange::applied(LocalShard& local, AnswerRouter& router, Instant now
       .index = local.replica->applied(),
       .leads = local.leadership.has_value(),
       .changes_routes = local.replica->routes_changed_at() == local.replica->applied(),
+      .has_verdict = local.replica->has_fragile_verdict(),
       .attachment = own_attachment(local.ready_leadership(), shards_.identity().node)};
   if (progress.changes_routes) {
     local.known.await_fronts(router.to_fronts());
@@ -375,8 +376,8 @@ void LeaseExchange::applied(LocalShard& local, AnswerRouter& router, Instant now
 }
 
 void LeaseExchange::follow(const LeaseProgress& progress, Instant now) {
-  if (progress.leads && progress.changes_routes) {
-    with_new_routes_.push_back(progress.shard);
+  if (progress.leads && (progress.changes_routes || progress.has_verdict)) {
+    to_hurry_.push_back(progress.shard);
   }
   if (progress.leads) {
     confirm(progress.shard, progress.attachment, now);
@@ -395,8 +396,8 @@ void LeaseExchange::heard(ShardId shard, const records::RoutesTold& routes) {
   }
 }
 
-void LeaseExchange::hurry_routes() {
-  for (const ShardId shard : std::exchange(with_new_routes_, {})) {
+void LeaseExchange::hurry_commits() {
+  for (const ShardId shard : std::exchange(to_hurry_, {})) {
     if (shards_.holds(shard)) {
       shards_.driver().tell_commit(group_of(shard));
     }

@@ -78,8 +78,8 @@ class LeaseExchange {
   // Takes a front's acknowledgement of a shard's routes.
   void heard(ShardId shard, const records::RoutesTold& routes);
   // Tells followers at once of this turn's commits that change routes, because a SUBACK waits until
-  // every node knows the new route.
-  void hurry_routes();
+  // every node knows the new route. So it does for verdicts at level 1 (ADR 0076).
+  void hurry_commits();
 
  private:
   enum class Reply : std::uint8_t {
@@ -126,7 +126,7 @@ class LeaseExchange {
   Instant last_outage_ = Instant::min();  // A shard was down then.
   std::set<NodeId> farewells_;            // The nodes that have sent one.
   bool is_ready_ = false;                 // Result of the last check.
-  std::vector<ShardId> with_new_routes_;  // Shards led here whose routes changed in this turn.
+  std::vector<ShardId> to_hurry_;         // Shards led here that have such commits in this turn.
 };
 
 }  // namespace godwit::shard_server

@@ -44,6 +44,9 @@ Brokers::Brokers(const Script& script, History& history, const sim::Trace& trace
             return one.runs() && one.disk.is_clustered() ? &one.server() : nullptr;
           },
           plan_.places()) {
+  if (plan_.line.has("rolls_back")) {
+    network_.roll_back_in_turns(plan_.line.number("rolls_back") - 1);
+  }
   const auto policy = sim_policy("");
   for (std::size_t place = 0; place < plan_.places(); ++place) {
     Machine& machine = all_.emplace_back(place, plan_.seed);

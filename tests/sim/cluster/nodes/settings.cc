@@ -28,6 +28,9 @@ shard_server::ServerLimits limits_of(const Plan& plan) {
     limits.unwritten_time_max = std::chrono::milliseconds(1 + sim::mix(plan.seed) % 400);
     limits.snapshot_chunk_bytes = 500 + sim::mix(plan.seed) % 5'000;
   }
+  if (plan.line.has("rolls_back")) {
+    limits.session_expiry_seconds_max = UINT32_MAX - 1;  // Each Attach has a verdict.
+  }
   if (plan.line.has("narrow")) {
     limits.waiting_bytes_max = limits.outbox_bytes_max = 4'000 + plan.line.number("narrow");
   }

@@ -52,6 +52,16 @@ void draw_level(Draft& draft, std::size_t one_in) {
   }
 }
 
+void draw_roll_back(Draft& draft) {
+  const std::size_t place = draft.below(3);
+  draft.head().with("level", 1).with("rolls_back", 1 + place);
+  for (std::size_t left = 1 + draft.below(3); left > 0; --left) {
+    const std::size_t at = kOpening + draft.below(draft.length);
+    draft.add(at, draft.pick({"kill", "stop"}), {std::to_string(place)})
+        .with("for", draft.below(3'000));
+  }
+}
+
 void draw_alone(Draft& draft) {
   draft.head().with("nodes", 1);
   for (std::size_t left = 4 + draft.below(5); left > 0; --left) {
@@ -115,7 +125,11 @@ Script draw_script(std::uint64_t seed, std::string_view theme) {
     draw_level(draft, 5);
   } else if (theme == "three") {
     draw_storms(draft, draft.one_in(8) ? 0 : 1 + draft.below(3));
-    draw_level(draft, 5);
+    if (sim::mix(seed) % 16 == 0) {
+      draw_roll_back(draft);
+    } else {
+      draw_level(draft, 5);
+    }
   } else if (theme == "many") {
     draw_many(draft);
   } else if (theme == "outage") {

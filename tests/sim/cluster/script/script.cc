@@ -65,8 +65,8 @@ std::string known_name(const std::string& name) {
       "for former kept "
       "frame_delay frames groups guest keep_alive lazy letters level made memory mixed most narrow "
       "no_local nodes noticed once oneway outdated partners parts patience pieces planned qos qos0 "
-      "queue "
-      "recopy refuses retain retained room row seed shards short_logs size skew skip socket some "
+      "queue recopy refuses retain retained rolls_back "
+      "room row seed shards short_logs size skew skip socket some "
       "spread stays steered stream sync threads tick tight to_one unfounded v3 will will_delay "
       "will_qos "
       "will_retain window workers write zones ";
