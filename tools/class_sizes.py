@@ -11,7 +11,7 @@ from collections.abc import Iterator
 FUNCTIONS_MAX = 40
 COLLABORATORS_MAX = 12
 # These classes may have more functions. Their limits only ever go down.
-MORE_FUNCTIONS = {"Shard": 61, "IoThread": 51, "Raft": 47, "Sessions": 43}
+MORE_FUNCTIONS = {"Shard": 61, "IoThread": 51, "Raft": 46, "Sessions": 43}
 
 TYPE_HEAD = re.compile(r"(?<!enum )\b(?:class|struct)\s+(?:\[\[\w+\]\]\s+)?([\w:]+)[^(){};]*\{")
 # These words start a declaration that is neither a function nor a field.

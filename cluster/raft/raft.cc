@@ -15,23 +15,27 @@ struct Overloaded : Arms... {
 template <class... Arms>
 Overloaded(Arms...) -> Overloaded<Arms...>;
 
+// Returns whether this replica is the only voter, and so its own quorum.
+bool is_sole_voter(const Self& self) {
+  const Configuration& configuration = self.configuration();
+  return configuration.voters().size() == 1 && !configuration.joint() &&
+         configuration.is_voter(self.replica);
+}
+
+// Returns whether no other replica can lead in this term. A leader that hands the group to a sole
+// voter leads until that change is committed, and its lease relies on that voter not starting an
+// election (section 6.4.1).
+bool nobody_else_leads(const Self& self) {
+  return self.term() == Term(0) || self.hard_state().vote == self.replica;
+}
+
 }  // namespace
 
 Raft::Raft(Setup setup, Instant now)
     : self_(std::move(setup), now), role_(Follower(self_, ReplicaId(0))) {
-  if (sole_voter() && (nobody_else_leads() || planted(Mutant::kStandsDespiteLease))) {
+  if (is_sole_voter(self_) && (nobody_else_leads(self_) || planted(Mutant::kStandsDespiteLease))) {
     std::get<Follower>(role_).stand_at_once(self_);
   }
-}
-
-bool Raft::sole_voter() const {
-  const Configuration& configuration = self_.configuration();
-  return configuration.voters().size() == 1 && !configuration.joint() &&
-         configuration.is_voter(self_.replica);
-}
-
-bool Raft::nobody_else_leads() const {
-  return self_.term() == Term(0) || self_.hard_state().vote == self_.replica;
 }
 
 // --- roles ---------------------------------------------------------------------------------------

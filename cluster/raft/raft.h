@@ -125,12 +125,6 @@ class Raft {
   void campaign(bool pre_vote, bool transfer);
   void become_leader();
   void follow(Transition transition);
-  // Returns whether this replica is the only voter, and so its own quorum.
-  [[nodiscard]] bool sole_voter() const;
-  // Returns whether no other replica can lead in this term. A leader that hands the group to a sole
-  // voter leads until that change is committed, and its lease relies on that voter not starting an
-  // election (section 6.4.1).
-  [[nodiscard]] bool nobody_else_leads() const;
 
   // Handles the term of a message before its content (paper, section 5.1). Returns false if the
   // message needs no further handling.
