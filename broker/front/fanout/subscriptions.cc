@@ -82,13 +82,22 @@ bool Subscriptions::change(SessionSlot& slot, mqtt::FilterRequest request, std::
   const bool is_direct = request.options.qos == mqtt::Qos::kAtMostOnce;
   const bool is_unconfirmed =
       !is_direct && (before ? before->is_unconfirmed != 0 : overlaps_direct(slot, request.filter));
-  way.leaves_shard = way.leaves_shard || (is_direct && before && !was_direct);
-  if (is_unconfirmed || (was_direct && !is_direct)) {
-    way.rises[std::string(request.filter.text())] = request.options.qos;
+  // With No Local, a filter leaves the client's own messages to an overlapping one at QoS 0.
+  const bool was_stored = before && !was_direct;
+  const bool moves_own = was_stored && !is_direct &&
+                         (before->no_local != 0) != request.options.no_local &&
+                         overlaps_direct(slot, request.filter);
+  const bool keeps_no_local = moves_own && !request.options.no_local;
+  way.keeps_no_local = way.keeps_no_local || keeps_no_local;
+  way.leaves_shard =
+      way.leaves_shard || (was_stored && is_direct) || (moves_own && request.options.no_local);
+  if (is_unconfirmed || keeps_no_local || (was_direct && !is_direct)) {
+    way.rises[std::string(request.filter.text())] = request.options;
   } else if (!way.rises.empty()) {
     way.rises.erase(std::string(request.filter.text()));  // A packet may name a filter twice.
   }
   request.options.qos = was_direct ? mqtt::Qos::kAtMostOnce : request.options.qos;
+  request.options.no_local = request.options.no_local || keeps_no_local;
   const bool is_new = add(slot, request, identifier, allowed);
   if (is_unconfirmed) {
     const FilterId number = index_->find(tenant, request.filter);
@@ -101,12 +110,13 @@ bool Subscriptions::change(SessionSlot& slot, mqtt::FilterRequest request, std::
 
 void Subscriptions::confirm(SessionSlot& slot, const WayChange& way) {
   const TenantId tenant = slot.session.key.tenant;
-  for (const auto& [filter, qos] : way.rises) {
+  for (const auto& [filter, options] : way.rises) {
     const FilterId number = index_->find(tenant, mqtt::TopicFilter::from_checked(filter));
     if (auto bits = index_->bits(number, slot.subscriber)) {  // An operator may have ended it.
-      link_->tell_nodes(tenant, filter, qos, true);
+      link_->tell_nodes(tenant, filter, options.qos, true);
       link_->tell_nodes(tenant, filter, bits->granted_qos(), false);
-      bits->qos = static_cast<std::uint32_t>(qos) & 3U;
+      bits->qos = static_cast<std::uint32_t>(options.qos) & 3U;
+      bits->no_local = options.no_local ? 1 : 0;
       bits->is_unconfirmed = 0;
       index_->set_bits(number, slot.subscriber, *bits);
     }

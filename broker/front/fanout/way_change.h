@@ -19,8 +19,9 @@ struct WayChange {
   [[nodiscard]] bool is_any() const { return leaves_shard || !rises.empty(); }
 
   bool leaves_shard = false;
-  std::map<std::string, mqtt::Qos>
-      rises;  // In the front, these filters get their QoS with the reply.
+  // In the front, these filters get their QoS and No Local with the reply.
+  std::map<std::string, mqtt::SubscriptionOptions> rises;
+  bool keeps_no_local = false;  // One of them does not match the client's own messages until then.
 };
 
 }  // namespace godwit::front

@@ -17,6 +17,7 @@ from kit.raw_client import RawClient
 KEPT = {"clean": False, "properties": {"session_expiry_interval": 600}}
 CHANGES = 20
 BURST = 8
+NO_LOCAL = 4  # A bit beside the QoS in the options of a subscription.
 
 
 class Flow:
@@ -88,6 +89,17 @@ class ChangedQos(unittest.TestCase):
         for qos, numbers in flow.received.items():
             self.assertEqual(numbers, sorted(set(numbers)), f"repeated or out of order at QoS {qos}")
 
+    def check_end_of_no_local(self, client):
+        """The front keeps No Local until the SUBACK, so a publish behind the SUBSCRIBE has to wait."""
+        client.connect("own", **KEPT)
+        self.assertEqual(client.subscribe("own/a/+", qos=0), [0])
+        for number in range(CHANGES):
+            self.assertEqual(client.subscribe("own/+/b", qos=1 | NO_LOCAL), [1])
+            client.send_subscribe("own/+/b", qos=1)
+            client.send_publish("own/x/b", b"%d" % number)
+            self.assertEqual(client.expect_past_messages(mqtt.SUBACK).reasons, [1])
+            self.assertEqual(client.receive_message().payload, b"%d" % number)
+
     def check_nodes(self, count, io_threads):
         nodes = NodeSet(self.enterContext(tempfile.TemporaryDirectory()), count)
         self.addCleanup(nodes.stop)
@@ -97,6 +109,8 @@ class ChangedQos(unittest.TestCase):
             with self.subTest(change.__name__, publish_qos=qos):
                 with RawClient(nodes.ports[0]) as publisher, RawClient(nodes.ports[-1]) as subscriber:
                     self.check_changes(publisher, subscriber, change, qos)
+        with RawClient(nodes.ports[0]) as client:
+            self.check_end_of_no_local(client)
 
     def test_loses_no_message_on_one_thread(self):
         self.check_nodes(1, io_threads=1)

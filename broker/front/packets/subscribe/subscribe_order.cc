@@ -12,8 +12,9 @@ bool SubscribeOrder::must_wait(Connection& connection, InShard& session, const m
     return false;
   }
   if (frame.type == mqtt::PacketType::kPublish) {
-    if (!is_acknowledged_publish(frame)) {
-      return false;  // A QoS 0 publish is routed by this front's own tables.
+    // A QoS 0 publish is routed by this front's own tables, unless those lag behind the SUBSCRIBE.
+    if (!is_acknowledged_publish(frame) && !(session.changes_way && session.keeps_no_local)) {
+      return false;
     }
   } else if (!session.changes_way) {
     const bool has_pending_acks = pending_acks_->may_be_unsafe(connection);

@@ -1,8 +1,8 @@
 // Makes the packets of one connection take effect in order. A session in a shard receives
 // subscriptions and publishes by different paths. So a QoS 1 or 2 publish waits for the replies to
 // earlier SUBSCRIBE and UNSUBSCRIBE packets, and those packets wait until earlier publishes are
-// committed. They also wait for a change of way (P-26). Meanwhile the front reads
-// nothing more from that client.
+// committed. They also wait for a change of way (P-26), and so does a QoS 0 publish if that ends
+// No Local. Meanwhile the front reads nothing more from that client.
 //
 // Thread: the front's. Pure.
 #pragma once

@@ -32,6 +32,7 @@ void SubscribeReplies::add(SubscribeReply reply, const SessionSlot& slot,
   SubscribeOrder::asked(session);
   const Waiting& waiting = waiting_.emplace(barrier, Waiting{std::move(reply), true}).first->second;
   session.changes_way = waiting.way.is_any();
+  session.keeps_no_local = waiting.way.keeps_no_local;
   if (waiting.way.leaves_shard) {
     session.deferred = std::make_unique<records::Request>(records::Request{
         needs_.settings.self, session.shard, token_of(waiter), std::move(command)});
