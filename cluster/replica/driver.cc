@@ -318,6 +318,10 @@ bool Driver::serve(Group& group, Gathered& gathered) {
 
 void Driver::perform(Group& group, raft::Ready ready, Gathered& gathered) {
   if (ready.role) {
+    // A follower frees the payloads of held entries, so a hold must not reach into a later term.
+    for (const raft::Member& member : group.raft.configuration().members()) {
+      group.release_log(member.replica);
+    }
     ports_.observer.role_changed(group.id, *ready.role);
   }
   post(group, std::move(ready.messages), gathered);
