@@ -136,16 +136,7 @@ class Data:
                 missing.discard(kept.topic)
 
     def _resumed(self, node, client_id):
-        """A node may refuse a client until the shards of a killed node have new leaders."""
-        def attempt():
-            client = RawClient(node.ports.mqtt)
-            answer = client.connect(client_id, **KEPT)
-            if answer.reason == 0:
-                return client, answer
-            client.socket.close()
-            return None
-
-        client, answer = self._test.wait(attempt, f"a connection of {client_id}")
+        client, answer = self._test.wait_for_session(node, client_id)
         self._test.assertTrue(answer.session_present, client_id)
         return client
 
@@ -239,6 +230,25 @@ class MembersTest(unittest.TestCase):
     def start(*nodes):
         for node in nodes:
             node.start()
+
+    def run_with(self, its, *nodes):
+        """Starts the nodes with this program, after a stop of those that run."""
+        self.stop(*(node for node in nodes if node.runs))
+        for node in nodes:
+            node.command[0] = its
+            node.start()
+
+    def wait_for_session(self, node, client_id, **login):
+        """Returns a persistent client and its CONNACK. A node may refuse it until its shard has a leader."""
+        def attempt():
+            client = RawClient(node.ports.mqtt)
+            answer = client.connect(client_id, **KEPT, **login)
+            if answer.reason == 0:
+                return client, answer
+            client.socket.close()
+            return None
+
+        return self.wait(attempt, f"a connection of {client_id}")
 
     def wait(self, condition, what, seconds=DEADLINE_SECONDS):
         """Like wait_until, and a failure shows the end of every log."""

@@ -15,7 +15,7 @@ struct LeaderRules {
   std::optional<access::Policy> policy;    // If it is empty, only grants restrict a queue.
   bool may_lack_rules = false;             // Some stored rules may not have reached this node.
   bool has_room = true;                    // There is memory for another persistent session.
-  // It is false while a replica would ignore them (records::has_verdict), and need a snapshot.
+  // No entry gets a verdict (records::has_verdict) while a storage node runs 0.1.0.
   bool writes_verdicts = true;
   LateReceivers late_receivers{0};
 };

@@ -6,11 +6,23 @@
 #include "base/check.h"
 #include "broker/records/commands/command_codec.h"
 #include "broker/shard_server/common/mutant.h"
-#include "broker/shard_server/common/settings.h"
 #include "broker/shard_server/peers/incoming_snapshots.h"
 #include "cluster/membership/state.h"
 
 namespace godwit::shard_server {
+
+void RaftSender::met(NodeId node, bool knows_verdicts) {
+  if (knows_verdicts) {
+    ignoring_verdicts_.erase(node);
+  } else {
+    ignoring_verdicts_.insert(node);
+  }
+}
+
+void RaftSender::keep_only(std::span<const NodeId> nodes) {
+  std::erase_if(ignoring_verdicts_,
+                [&](NodeId node) { return std::ranges::count(nodes, node) == 0; });
+}
 
 bool RaftSender::may_send(NodeId to, raft::GroupId group,
                           std::span<const raft::Entry> entries) const {

@@ -21,8 +21,11 @@ class RaftSender final : public replica::Transport {
   RaftSender(ToPeers& output, Random& random, std::size_t chunk_bytes)
       : output_(output), random_(random), chunk_bytes_(chunk_bytes) {}
 
-  // Returns the storage nodes that were last met with a version that ignores verdicts.
-  [[nodiscard]] std::set<NodeId>& ignoring_verdicts() { return ignoring_verdicts_; }
+  // Notes with which version a node has connected.
+  void met(NodeId node, bool knows_verdicts);
+  // Forgets the versions of all other nodes.
+  void keep_only(std::span<const NodeId> nodes);
+  [[nodiscard]] bool all_know_verdicts() const { return ignoring_verdicts_.empty(); }
   [[nodiscard]] bool may_send(NodeId to, raft::GroupId group,
                               std::span<const raft::Entry> entries) const override;
   void send(NodeId to, replica::Frame frame) override;

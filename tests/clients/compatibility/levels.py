@@ -27,13 +27,6 @@ class LevelTest(AdminOfCluster):
         self.old, self.new = str(release_in(self.RELEASE, self.new_folder())), program()
         self.nodes = self.make_steered()
 
-    def run_with(self, its, *nodes):
-        """Starts the nodes with this program, after a stop of those that run."""
-        self.stop(*(node for node in nodes if node.runs))
-        for node in nodes:
-            node.command[0] = its
-            node.start()
-
     def expect_level(self, level):
         self.wait_until_whole(*self.nodes)
         self.wait(lambda: all(node.view()["level"] == node.metric("godwit_cluster_level") == level

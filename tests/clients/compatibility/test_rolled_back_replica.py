@@ -6,8 +6,7 @@ That version ignores a leader's verdicts. Here each kind is logged while the nod
 import unittest
 
 from kit.broker import program, run
-from kit.members import KEPT, SHARDS, MembersTest, with_settings
-from kit.raw_client import RawClient
+from kit.members import SHARDS, MembersTest, with_settings
 from kit.released import first_release_in
 
 CLIENTS = [f"device-{number}" for number in range(12)]  # They reach every shard.
@@ -24,10 +23,7 @@ class RolledBackReplica(MembersTest):
                                       "access.password_file": self.files / "passwords"})
         self.first, self.second, self.third = self.nodes
         for its in (self.old, program()):
-            self.stop(*(node for node in self.nodes if node.runs))
-            for node in self.nodes:
-                node.command[0] = its
-                node.start()
+            self.run_with(its, *self.nodes)
             self.wait_until_ready(*self.nodes)
         for client_id in CLIENTS:
             with self.connected(client_id, "former") as client:
@@ -40,13 +36,7 @@ class RolledBackReplica(MembersTest):
         self.assertEqual(done.returncode, 0, done.stderr)
 
     def connected(self, client_id, user):
-        def attempt():
-            client = RawClient(self.first.ports.mqtt)
-            if client.connect(client_id, user_name=user, password=b"secret", **KEPT).reason == 0:
-                return client
-            return client.cut()
-
-        return self.wait(attempt, f"a session for {client_id}")
+        return self.wait_for_session(self.first, client_id, user_name=user, password=b"secret")[0]
 
     def publish(self, topic):
         with self.connected("publisher", "present") as client:
@@ -71,8 +61,7 @@ class RolledBackReplica(MembersTest):
         self.wait(holds, f"{count} queued messages")
 
     def roll_back_and_expect(self, count):
-        self.third.command[0] = self.old
-        self.third.start()
+        self.run_with(self.old, self.third)
         self.wait_until_ready(*self.nodes)
         self.expect_queued(count)
         self.assertEqual(self.first.view()["level"], 1)

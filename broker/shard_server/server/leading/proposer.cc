@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <set>
 #include <utility>
 
 #include "base/check.h"
@@ -49,20 +48,15 @@ void Proposer::set_policy(const access::Policy& policy) {
 }
 
 void Proposer::met(NodeId node, bool knows_verdicts) {
-  if (std::set<NodeId>& ignoring = peers_.raft_sender().ignoring_verdicts(); knows_verdicts) {
-    ignoring.erase(node);
-  } else {
-    ignoring.insert(node);
-  }
+  peers_.raft_sender().met(node, knows_verdicts);
   partners_changed();
 }
 
 void Proposer::partners_changed() {
   std::vector<NodeId> partners = peers_.sessions().partners();
   std::erase_if(partners, is_edge);  // They apply no entries.
-  std::set<NodeId>& ignoring = peers_.raft_sender().ignoring_verdicts();
-  std::erase_if(ignoring, [&](NodeId node) { return std::ranges::count(partners, node) == 0; });
-  rules_.writes_verdicts = ignoring.empty();
+  peers_.raft_sender().keep_only(partners);
+  rules_.writes_verdicts = peers_.raft_sender().all_know_verdicts();
 }
 
 void Proposer::lead(LocalShard& local) {
