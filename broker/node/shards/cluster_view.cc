@@ -349,16 +349,16 @@ std::optional<membership::Report> ClusterView::exchange(shard_server::ShardServe
     return std::nullopt;
   }
   next_ = now + kInterval;
-  is_full_ = shard_server.gossip().is_all_full(now);
+  is_full_ = shard_server.peers().gossip().is_all_full(now);
   // A full node refuses the publishes of all shards, and the others only those of full shards.
-  others_have_space_ = shard_server.gossip().others_have_space(now) ||
-                       (!is_full_ && shard_server.gossip().is_full(now));
+  others_have_space_ = shard_server.peers().gossip().others_have_space(now) ||
+                       (!is_full_ && shard_server.peers().gossip().is_full(now));
 
   const membership::Membership& own = members.membership();
   auto snapshot = std::make_shared<Snapshot>(
       Snapshot{.self = own.record().node, .state = own.record().state, .peers = own.peers()});
   const ClusterKnowledge facts{own.self().shape.seeds, snapshot->state,
-                               snapshot->peers,        shard_server.gossip(),
+                               snapshot->peers,        shard_server.peers().gossip(),
                                members.wait(),         votes_of_shards(shard_server)};
   snapshot->page = describe_cluster(facts, now);
   note_lost_shards(lost_shards_of(shard_server), snapshot->page.outage);
@@ -382,7 +382,7 @@ std::optional<membership::Report> ClusterView::exchange(shard_server::ShardServe
 // the reference is sent away more than twice.
 void ClusterView::look_for_successor(shard_server::ShardServer& shard_server) {
   const records::NodeStatus* youngest = nullptr;
-  for (const auto& [node, member] : shard_server.gossip().members()) {
+  for (const auto& [node, member] : shard_server.peers().gossip().members()) {
     const records::NodeStatus& status = member.status;
     if (node != shard_server.shards().identity().node &&
         !status.rebalancing.client_address.empty() && !member.lost_at && !status.is_leaving &&

@@ -82,6 +82,7 @@ class PeerSessions {
   // Returns all cutoffs that this process knows. Each peer batch takes the new ones along (P-27).
   [[nodiscard]] records::CutoffTable& cutoffs() { return cutoffs_; }
   [[nodiscard]] records::ParkedTable& parked() { return parked_; }  // Likewise (P-30).
+  [[nodiscard]] const records::ParkedTable& parked() const { return parked_; }
   // Returns whether the peer batch belongs to the open peer session.
   [[nodiscard]] bool is_current(NodeId from, const records::PeerBatch& peer_batch) const;
   // Begins a new peer session, because a peer batch to that node may be lost.

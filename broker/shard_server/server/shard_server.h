@@ -129,7 +129,7 @@ class ShardServer {
   // Any thread may read the metrics in the probe.
   [[nodiscard]] const Probe& probe() const { return probe_; }
   // Returns the status of all nodes, as far as it is known here.
-  [[nodiscard]] const Gossip& gossip() const { return peers_.gossip(); }
+  [[nodiscard]] const PeerNodes& peers() const { return peers_; }
   [[nodiscard]] const Leases& leases() const { return leases_.held(); }
 
  private:

@@ -189,7 +189,7 @@ TEST_F(ReplacementTest, a_former_member_stays_away_and_its_routes_leave_the_fron
   EXPECT_TRUE(cluster_.kit(1).routes().empty());
   cluster_.server(0).unreachable(node_at(2));
   cluster_.rounds(kRoundsOfTenSeconds);
-  EXPECT_FALSE(cluster_.server(0).gossip().members().contains(node_at(2)));
+  EXPECT_FALSE(cluster_.server(0).peers().gossip().members().contains(node_at(2)));
   EXPECT_TRUE(cluster_.is_whole());
 }
 

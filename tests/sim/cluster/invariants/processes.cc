@@ -72,7 +72,7 @@ std::string ProcessInvariants::look_at_start(const Machine& machine) {
 
 std::string ProcessInvariants::look(const Machine& machine) {
   Seen& seen = seen_.at(machine.place);
-  for (const auto& [node, member] : machine.server().gossip().members()) {
+  for (const auto& [node, member] : machine.server().peers().gossip().members()) {
     if (std::exchange(seen.gossip[node], member.status.version) > member.status.version) {
       return fmt::format("its gossip about the member {} has gone back", node.value());
     }

@@ -45,6 +45,7 @@ enum class Excuse : std::uint8_t {
   kThreeWitnesses,
   kRetainedWillWaits,
   kDrainEnds,
+  kSourceIsLost,
 };
 
 struct Quotation {
@@ -110,6 +111,8 @@ inline constexpr auto kExcuses = std::to_array<Quotation>({
      "is published when the shard returns, to those who are subscribed then"},
     {Excuse::kDrainEnds, "operations/limits.md",
      "the wait ends after at most 2 s for each direction of change"},
+    {Excuse::kSourceIsLost, "clustering.md",
+     "takes no new messages until that one is back or excluded"},
 });
 
 }  // namespace godwit::cluster_sim

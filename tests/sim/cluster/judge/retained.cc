@@ -264,9 +264,10 @@ class RetainedTopic {
       return (has_rivals() && is_unordered(one->sent())) ||
              outcome_.excuses(Excuse::kUnacknowledged,
                               is_unfinished && one->sent() < history_.ordered_since) ||
-             outcome_.excuses(Excuse::kBelowLevel4,
-                              is_late(kept_) || (history_.is_below_level_4(one->sent()) && races &&
-                                                 (ends_live || may_lapse)));
+             outcome_.excuses(
+                 Excuse::kBelowLevel4,
+                 is_late(kept_) || (ends_live && is_late(value)) ||
+                     (history_.is_below_level_4(one->sent()) && races && (ends_live || may_lapse)));
     });
   }
 

@@ -152,7 +152,8 @@ void Brokers::look_at_space(Machine& machine) {
     machine.server().set_load({.lacks_space = machine.full > 0});
   }
   machine.space_is_low =
-      machine.full > 0 || (is_member && machine.server().gossip().is_all_full(machine.clock));
+      machine.full > 0 ||
+      (is_member && machine.server().peers().gossip().is_all_full(machine.clock));
 }
 
 void Brokers::note_troubles(Machine& machine) {

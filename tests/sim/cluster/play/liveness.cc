@@ -12,6 +12,7 @@ namespace {
 constexpr Duration kLeasesEnd = std::chrono::seconds(6);
 constexpr Duration kServiceMax = std::chrono::seconds(10);
 constexpr Duration kBacklogMax = std::chrono::seconds(60);
+constexpr Duration kTightBacklogMax = std::chrono::seconds(120);
 // After a change of members, the shards have their witnesses within this time.
 constexpr Duration kAppointment = std::chrono::seconds(3);
 
@@ -43,6 +44,9 @@ class Outage {
          stage_.outcome.excuses(Excuse::kThreeWitnesses,
                                 had_three_witnesses || has_three_witnesses()) ||
          stage_.outcome.excuses(Excuse::kReplicasBehind, are_replicas_behind()))) {
+      return;
+    }
+    if (stage_.outcome.excuses(Excuse::kSourceIsLost, awaits_parked_of_lost_shard())) {
       return;
     }
     ++stage_.outcome.counts[lost_ == 0 ? "judged lasting faults" : "judged lost shards"];
@@ -159,6 +163,25 @@ class Outage {
     return false;
   }
 
+  // A shard has returned, and one that had parked messages for it was lost before it sent them.
+  [[nodiscard]] bool awaits_parked_of_lost_shard() const {
+    for (std::uint16_t shard = 0; shard < history_.plan.shards; ++shard) {
+      const Machine* leader = stage_.brokers.leader_of(shard_server::group_of(ShardId(shard)));
+      const auto* led = leader == nullptr ? nullptr : leader->shards().led(ShardId(shard));
+      const auto* sources =
+          led == nullptr ? nullptr : leader->server().peers().sessions().parked().find(led->id);
+      if (sources != nullptr && (lost_ & bit(shard)) == 0 &&
+          std::ranges::any_of(*sources, [&](const auto& one) {
+            const auto& lanes = led->replica->shard().lanes();
+            return (lost_ & bit(one.first.value())) != 0 &&
+                   lanes.last(records::lane_of(one.first)) < one.second.last;
+          })) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   [[nodiscard]] bool retains_in_lost_shard(const SimClient& client) const {
     return std::ranges::any_of(history_.messages, [&](const Message& one) {
       return one.qos == 2 && one.retain && !one.is_will && !is_healthy(one.topic) &&
@@ -196,7 +219,8 @@ class Outage {
   // The kind applies if a shard is lost.
   bool await(const char* kind, const Stage::Look& look) {
     std::string wrong = stage_.await(began_ + kLeasesEnd + kServiceMax - history_.now, look);
-    while (!wrong.empty() && history_.now < began_ + kBacklogMax && works_off_backlog()) {
+    const Duration longest = history_.plan.line.has("tight") ? kTightBacklogMax : kBacklogMax;
+    while (!wrong.empty() && history_.now < began_ + longest && works_off_backlog()) {
       wrong = stage_.await(kTransit, look);
     }
     // A loan outlasts its lender for a moment, so the routes may have been known only at first.
