@@ -273,7 +273,17 @@ std::string Fleet::look_at_waits() const {
 }
 
 void Fleet::close_books(Outcome& verdict) {
-  verdict.find("wrong-past", past_ ? past_->complaint() : "");
+  // A drift stays in a shard's clock, and so the wall clock of a node that starts may be ahead.
+  const auto may_be_early = [&](Instant sent, Instant arrived, Duration by) {
+    const auto starts = [&](const Trouble& one) {
+      return one.kind == Trouble::kEnd && sent < one.period.until &&
+             one.period.until < arrived + kTransit;
+    };
+    return verdict.excuses(
+        Excuse::kWallClockAhead,
+        by <= history_.drifted && std::ranges::any_of(history_.troubles, starts));
+  };
+  verdict.find("wrong-past", past_ ? past_->complaint(may_be_early) : "");
   verdict.find("wrong-tenant", tenants_ ? tenants_->complaint() : "");
   for (const Part& part : parts_) {
     history_.connector->stored.insert(part.connector.stored().begin(),

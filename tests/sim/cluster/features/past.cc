@@ -206,7 +206,7 @@ std::string SimPast::look_at_waits() const {
              : "a reader of the past does not get to its end";
 }
 
-std::string SimPast::complaint_about(const Reader& reader) const {
+std::string SimPast::complaint_about(const Reader& reader, const MayBeEarly& may_be_early) const {
   std::map<std::size_t, std::size_t> stretch_of;
   std::map<std::string, std::vector<Reader::Got>> direct;
   for (const Reader::Got& got : reader.got) {
@@ -216,7 +216,8 @@ std::string SimPast::complaint_about(const Reader& reader) const {
       return fmt::format("gets {} twice", got.number);
     }
     // A clock may run 4% fast, and a node that starts has only its wall clock.
-    if (got.at + 2 * setup_.skew < sent.at + sent.delay * 96 / 100) {
+    if (const Duration early = sent.at + sent.delay * 96 / 100 - got.at - 2 * setup_.skew;
+        early > Duration() && !may_be_early(sent.at, got.at, early)) {
       return fmt::format("gets {} before it is due", got.number);
     }
     if (sent.delay < Duration()) {
@@ -248,10 +249,10 @@ std::string SimPast::complaint_about(const Reader& reader) const {
   return reader.complaint;
 }
 
-std::string SimPast::complaint() const {
+std::string SimPast::complaint(const MayBeEarly& may_be_early) const {
   std::vector<std::vector<std::size_t>> orders;
   for (const auto& reader : readers_) {
-    if (const std::string text = complaint_about(*reader); !text.empty()) {
+    if (const std::string text = complaint_about(*reader, may_be_early); !text.empty()) {
       return fmt::format("the reader of {} {}", reader->filter, text);
     }
     std::vector<std::size_t>& order = orders.emplace_back();

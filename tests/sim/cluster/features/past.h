@@ -4,6 +4,7 @@
 #pragma once
 
 #include <deque>
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -34,8 +35,10 @@ class SimPast {
   void process_ended(std::size_t place);
   // Returns who still waits for what; empty means nobody.
   [[nodiscard]] std::string look_at_waits() const;
+  // Says whether a message that was sent and has arrived at these times may be so early.
+  using MayBeEarly = std::function<bool(Instant sent, Instant arrived, Duration by)>;
   // Returns the first broken promise, or an empty text.
-  [[nodiscard]] std::string complaint() const;
+  [[nodiscard]] std::string complaint(const MayBeEarly& may_be_early) const;
 
  private:
   struct Sent {
@@ -47,7 +50,8 @@ class SimPast {
   class Writer;
   class Reader;
 
-  [[nodiscard]] std::string complaint_about(const Reader& reader) const;
+  [[nodiscard]] std::string complaint_about(const Reader& reader,
+                                            const MayBeEarly& may_be_early) const;
 
   const Setup setup_;
   Crowd crowd_;

@@ -46,6 +46,7 @@ enum class Excuse : std::uint8_t {
   kRetainedWillWaits,
   kDrainEnds,
   kSourceIsLost,
+  kWallClockAhead,
 };
 
 struct Quotation {
@@ -113,6 +114,7 @@ inline constexpr auto kExcuses = std::to_array<Quotation>({
      "the wait ends after at most 2 s for each direction of change"},
     {Excuse::kSourceIsLost, "clustering.md",
      "takes no new messages until that one is back or excluded"},
+    {Excuse::kWallClockAhead, "delayed.md", "shortens the delay by as much as that is ahead"},
 });
 
 }  // namespace godwit::cluster_sim

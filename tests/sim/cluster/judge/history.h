@@ -189,6 +189,7 @@ struct History {
   Instant now = kBegin;
   Instant last_stamp = kBegin;
   bool was_alone = false;
+  Duration drifted{};              // The sum of what the clocks have gained or lost.
   Instant ordered_since = kNever;  // From then on the nodes are a cluster at level 3 or higher.
   Instant level_4_since = kNever;  // Likewise.
   std::vector<Instant> members_changed = {kBegin};  // The times of the states of the members.

@@ -71,6 +71,7 @@ void Brokers::tick() {
     // Leases allow for a tenth, so a drifting clock is 4 % fast or slow.
     const Duration drift = machine.drifts > 0 ? plan_.tick / 25 : Duration();
     const Duration time = plan_.tick + ((machine.place + plan_.seed) % 2 == 0 ? drift : -drift);
+    history_.drifted += drift;
     pass_time(machine, time);
     if (!machine.runs() && machine.is_wanted && machine.down == 0) {
       start(machine);
