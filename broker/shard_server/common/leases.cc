@@ -90,7 +90,7 @@ bool Leases::renew(Held& held, records::Attachment attachment, Instant from, Ins
     }
   }
   held.attachment = is_named ? attachment : held.attachment;
-  held.is_running = true;
+  held.running_since = std::exchange(held.is_running, true) ? held.running_since : now;
   raise(held, held.lease.fresh_until, from + fresh_length());
   raise(held, held.lease.owns_sessions_until, from + length_);
   next_review_ = std::min(next_review_, held.lease.fresh_until);
@@ -189,6 +189,11 @@ bool Leases::may_own(ShardId shard, Instant now) const {
 bool Leases::is_fresh(ShardId shard, Instant now) const {
   const auto found = held_.find(shard);
   return found != held_.end() && now < found->second.lease.fresh_until;
+}
+
+Instant Leases::running_since(ShardId shard) const {
+  const auto found = held_.find(shard);
+  return found != held_.end() ? found->second.running_since : kNever;
 }
 
 bool Leases::prolongs(const records::Lease& lease, Instant now) const {

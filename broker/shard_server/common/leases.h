@@ -106,6 +106,8 @@ class Leases {
   [[nodiscard]] bool is_stale(ShardId shard, Instant now) const;
   [[nodiscard]] bool may_own(ShardId shard, Instant now) const;
   [[nodiscard]] bool is_fresh(ShardId shard, Instant now) const;
+  // Returns when the lease was last granted after a loss, or for the first time.
+  [[nodiscard]] Instant running_since(ShardId shard) const;
   // Returns true if it renews a fresh lease of the same attachment, so that its place among other
   // answers does not matter (P-7).
   [[nodiscard]] bool prolongs(const records::Lease& lease, Instant now) const;
@@ -142,6 +144,7 @@ class Leases {
     bool is_running = false;         // The lease was granted, and its end is not noted yet.
     bool is_news = false;
     Instant lost_at = Instant::min();  // The last lease that was lost was fresh until then.
+    Instant running_since = kNever;
   };
   Held& held(ShardId shard);
   // Counts a new lease on sessions from `from`. Returns false if the current one is stale and the

@@ -12,6 +12,8 @@ namespace {
 
 // A smaller delay is jitter. To overtake, a client needs a commit, its answer and a further hop.
 constexpr std::chrono::milliseconds kOvertakingTimeMin(100);
+// The age of a peer batch is measured against the fastest one, so it may be too low.
+constexpr std::chrono::seconds kAgeMargin(1);
 
 // Adds the peer batch's delay to the age of its messages. They may arrive after newer messages that
 // their receiver got at another node.
@@ -101,22 +103,26 @@ void BatchExchange::receive(NodeId from, PeerBatch peer_batch) {
     grow_older(peer_batch, heard.age);
   }
   if (heard.age >= kOvertakingTimeMin) {
-    drop_given_up(from, peer_batch);
+    drop_given_up(from, peer_batch, heard.age);
   }
   read(from, peer_batch);
 }
 
 // P-22: a shard stops waiting for a node whose lease is stale. So the client of a will, or of a
-// message at QoS 2, may have published again while that was on its way here.
-void BatchExchange::drop_given_up(NodeId from, PeerBatch& peer_batch) {
+// message at QoS 2, may have published again while that was on its way here. A fresh lease
+// rules that out for a former leader's message only if it has run since before that was sent.
+void BatchExchange::drop_given_up(NodeId from, PeerBatch& peer_batch, Duration age) {
+  const Instant now = needs_.shards.now();
+  const Leases& leases = needs_.leases.held();
   for (Answers::One& one : peer_batch.answers) {
     auto* message = std::get_if<records::ForNode>(&one.answer);
     if (message == nullptr || message->sequence == records::LaneSequence()) {
       continue;
     }
     const KnownShard* known = needs_.shards.known().find(message->shard);
-    if (known != nullptr && (!known->client().believes(from) ||
-                             !needs_.leases.is_fresh(known->id(), needs_.shards.now()))) {
+    if (known != nullptr && (!leases.is_fresh(known->id(), now) ||
+                             (!known->client().believes(from) &&
+                              leases.running_since(known->id()) > now - age - kAgeMargin))) {
       needs_.router.drop_late(*message);
     }
   }

@@ -44,7 +44,7 @@ class BatchExchange {
  private:
   // Attaches again and resends everything pending to `node`, because a new peer session has opened.
   void meet(NodeId node);
-  void drop_given_up(NodeId from, records::PeerBatch& peer_batch);
+  void drop_given_up(NodeId from, records::PeerBatch& peer_batch, Duration age);
   void read_as_node(NodeId from, records::PeerBatch& peer_batch);
   void read_as_owner(NodeId from, records::PeerBatch& peer_batch);
   void read_as_leader(NodeId from, records::PeerBatch& peer_batch);
