@@ -175,11 +175,15 @@ void RetainedBarriers::look_at_outboxes() {
   });
   for (auto next = held_queries_.begin(); next != held_queries_.end();) {
     const auto [node, shard] = next->first;
-    const bool is_done = have_arrived(next->second.promised);
+    const LocalShard* local = shards_.find(shard);
+    const bool is_applied = local != nullptr && local->replica->applied() >= next->second.last;
+    const bool is_done = is_applied && have_arrived(next->second.promised);
     if (is_done) {
       reply(node, shard, next->second.number);
     }
-    next = is_done || !peer_sessions_.is_open(node) ? held_queries_.erase(next) : std::next(next);
+    const bool is_void = (!is_applied && std::as_const(shards_).led(shard) == nullptr) ||
+                         (node != shards_.identity().node && !peer_sessions_.is_open(node));
+    next = is_done || is_void ? held_queries_.erase(next) : std::next(next);
   }
 }
 
@@ -218,14 +222,20 @@ void RetainedBarriers::read_ready(ShardId shard, raft::ReadToken token) {
     topic_reads_.hold(node, asked);
     return;
   }
-  HeldQuery held{asked.number, {}};
+  // Just after a rise, an entry in flight may have a value with a version, which no route awaits.
+  HeldQuery held{
+      asked.number,
+      shards_.identity().is_clustered ? shards_.core(shard).log().last().index : raft::LogIndex(),
+      {}};
   if (asked.behind != Behind::kNothing && !planted(Mutant::kEdgeReadsBeforeOutboxes)) {
     add_promised(shards_.at(shard), asked.behind == Behind::kAll, held.promised);
   }
-  if (held.promised.empty()) {
+  if (!held.promised.empty()) {
+    rare_branch<"a leader holds the read of an outline">();
+  }
+  if (held.promised.empty() && shards_.replica(shard).applied() >= held.last) {
     reply(node, shard, asked.number);
   } else {
-    rare_branch<"a leader holds the read of an outline">();
     held_queries_[{node, shard}] = std::move(held);
   }
 }
@@ -241,9 +251,7 @@ void RetainedBarriers::reply(NodeId node, const records::ReadIndex& index) {
     return;
   }
   peer_sessions_.to(node).read_indexes.push_back(index);
-  if (index.reader) {
-    shards_.driver().tell_commit(group_of(index.shard));
-  }
+  shards_.driver().tell_commit(group_of(index.shard));
   if (local.leadership) {
     local.leadership->feeds().promise(node, local.replica->applied());
   }

@@ -77,9 +77,10 @@ class RetainedBarriers {
     std::vector<Promised> promised;
   };
 
-  // The query of a node that follows the outline. Its reply waits for the shard's outboxes.
+  // Its reply waits for the entries in flight and, if the node follows the outline, for outboxes.
   struct HeldQuery {
     std::uint64_t number = 0;
+    raft::LogIndex last;
     std::vector<Promised> promised;
   };
 
