@@ -9,12 +9,22 @@ namespace godwit::cluster_sim {
 
 namespace {
 
+// A node that stood still or was cut off goes by what it last knew of the disks.
+bool may_recall_full_disk(const History& history, std::size_t place, Period period) {
+  return std::ranges::any_of(history.troubles, [&](const Trouble& one) {
+    return one.kind == Trouble::kDelay && (one.places & bit(place)) != 0 &&
+           one.period.meets({period.from - kTransit, period.until}) &&
+           history.has(Trouble::kFullDisk, {one.period.from - kTransit, one.period.from});
+  });
+}
+
 bool has_cause_to_refuse(const History& history, const Message& message, const Attempt& attempt,
                          Instant until) {
   const Period period{attempt.sent, until};
   if ((message.retain && !message.removes && history.plan.line.has("retained")) ||
       (message.topic == kSharedTopic && history.plan.line.has("refuses")) ||
-      history.feels(Trouble::kFullDisk, period)) {
+      history.feels(Trouble::kFullDisk, period) ||
+      may_recall_full_disk(history, attempt.connection->place, period)) {
     return true;
   }
   Bits needed = message.topic == kSharedTopic ? kAll : 0;
