@@ -21,7 +21,7 @@ struct WayChange {
   bool leaves_shard = false;
   // In the front, these filters get their QoS and No Local with the reply.
   std::map<std::string, mqtt::SubscriptionOptions> rises;
-  bool keeps_no_local = false;  // One of them does not match the client's own messages until then.
+  bool keeps_no_local = false;  // A filter in `rises` keeps No Local until the reply.
 };
 
 }  // namespace godwit::front

@@ -76,7 +76,7 @@ struct InShard {
   std::unique_ptr<records::Request> deferred;
   bool has_retained = false;  // The client has published with RETAIN on this connection.
   bool changes_way = false;
-  bool keeps_no_local = false;  // That of the WayChange, while `changes_way`.
+  bool keeps_no_local = false;  // QoS 0 publishes wait for this change of way too.
   bool has_had_direct = false;  // The session has had a filter at QoS 0 during this connection.
   // The client's next packet waits for those replies, or for earlier publishes.
   bool is_held_in_order = false;

@@ -77,7 +77,7 @@ class RetainedBarriers {
     std::vector<Promised> promised;
   };
 
-  // Its reply waits for the entries in flight and, if the node follows the outline, for outboxes.
+  // The leader answers this query when it has applied entry `last`, and `promised` has arrived.
   struct HeldQuery {
     std::uint64_t number = 0;
     raft::LogIndex last;

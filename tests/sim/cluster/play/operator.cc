@@ -202,7 +202,7 @@ void Operator::swap_disk(Machine& machine, shard_server::Disk& other) {
   brokers_.kill(machine);
   other.known_level = machine.disk.known_level;
   std::swap(machine.disk, other);
-  machine.removed_as.reset();  // That was said of the other disk.
+  machine.removed_as.reset();  // The removal was recorded on the other disk.
   machine.is_wanted = true;
 }
 
