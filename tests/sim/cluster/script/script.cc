@@ -15,9 +15,9 @@ const std::string& Line::word(std::size_t index) const {
   return words[index];
 }
 
-Line& Line::with(const char* name, std::size_t value) {
+Line& Line::with(NumberName name, std::size_t value) {
   if (value != 0) {
-    numbers[name] = value;
+    numbers[std::string(name.text)] = value;
   }
   return *this;
 }
@@ -55,29 +55,6 @@ std::size_t parse_number(std::string_view text) {
   return number;
 }
 
-namespace {
-
-// A misspelt name would leave its fault out silently.
-std::string known_name(const std::string& name) {
-  static constexpr std::string_view kNumberNames =
-      " batch_delay batches beat cache chunks clean count delay drop edges empty every exactly "
-      "expiry "
-      "for former kept "
-      "frame_delay frames groups guest keep_alive lazy letters level made memory mixed most narrow "
-      "no_local nodes noticed once oneway outdated partners parts patience pieces planned qos qos0 "
-      "queue recopy refuses retain retained rolls_back "
-      "room row seed shards short_logs size skew skip socket some "
-      "spread stays steered stream sync threads tick tight to_one unfounded v3 will will_delay "
-      "will_qos "
-      "will_retain window workers write zones ";
-  if (kNumberNames.find(" " + name + " ") == std::string_view::npos) {
-    throw std::invalid_argument("no line has a number of this name: " + name);
-  }
-  return name;
-}
-
-}  // namespace
-
 Script parse_script(const std::string& text) {
   Script script;
   std::istringstream rows(text);
@@ -95,7 +72,9 @@ Script parse_script(const std::string& text) {
       if (const std::size_t sign = word.find('='); sign == std::string::npos) {
         line.words.push_back(word);
       } else {
-        line.numbers[known_name(word.substr(0, sign))] = parse_number(word.substr(sign + 1));
+        const std::string name = word.substr(0, sign);
+        check_number_name(name);
+        line.numbers[name] = parse_number(word.substr(sign + 1));
       }
     }
     script.push_back(std::move(line));

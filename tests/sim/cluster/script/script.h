@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "base/time.h"
+#include "tests/sim/cluster/script/number_names.h"
 
 namespace godwit::cluster_sim {
 
@@ -28,7 +29,7 @@ struct Line {
   // Throws std::invalid_argument if the line has fewer words.
   [[nodiscard]] const std::string& word(std::size_t index) const;
   // A value of 0 is left out.
-  Line& with(const char* name, std::size_t value = 1);
+  Line& with(NumberName name, std::size_t value = 1);
 
   std::size_t at = 0;
   std::string verb;
