@@ -50,6 +50,8 @@ class Draft {
 inline constexpr std::size_t kOpening = 100;
 
 void draw_clients(Draft& draft);
+// May add messages that expire while a storm holds them up.
+void draw_expiring(Draft& draft);
 // Adds a fault of a node or a link. It may aim at the node or the shards of the client.
 void draw_fault(Draft& draft, std::size_t at, const std::string& client);
 void draw_storms(Draft& draft, std::size_t count);

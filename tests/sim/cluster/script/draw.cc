@@ -148,6 +148,7 @@ Script draw_script(std::uint64_t seed, std::string_view theme) {
   }
   draw_clients(draft);
   draft.head().with("beat", draft.pick<std::size_t>({0, 10, 20, 50}));
+  draw_expiring(draft);
   Script script(draft.lines.begin(), draft.lines.end());
   std::ranges::stable_sort(script, {}, &Line::at);
   return script;

@@ -289,4 +289,19 @@ class Traffic {
 
 void draw_clients(Draft& draft) { Traffic(draft).draw(); }
 
+// A clean session gets a message at QoS 2 through the publisher's shard, on a lane to its node.
+void draw_expiring(Draft& draft) {
+  if (draft.storms.empty() || draft.head().has("unfounded") || !draft.one_in(5)) {
+    return;
+  }
+  draft.add(0, "client", {"hasty"});
+  draft.add(0, "client", {"brief"}).with("clean");
+  draft.add(0, "subscribe", {"brief", "t/2"}).with("qos", draft.below(3));
+  draft.add(draft.storms.front().at, "publish", {"hasty", "t/2"})
+      .with("qos", 2)
+      .with("expiry")
+      .with("count", 20)
+      .with("every", 20 + draft.below(150));
+}
+
 }  // namespace godwit::cluster_sim

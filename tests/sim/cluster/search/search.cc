@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <sys/resource.h>
+#include <algorithm>
 #include <chrono>
 #include <fstream>
 #include <set>
@@ -16,6 +17,9 @@ namespace {
 
 using WallClock = std::chrono::steady_clock;
 using Minutes = std::chrono::duration<double, std::ratio<60>>;
+
+// A branch is listed if less than one in so many seeds reach it, because a search may miss it.
+constexpr std::size_t kSeldom = 200;
 
 double cpu_minutes_of_children() {
   rusage used{};
@@ -82,7 +86,8 @@ class Search {
     constexpr std::size_t kToldMax = 5;
     ++played_;
     for (const auto& [name, count] : outcome.counts) {
-      counts_[name] += count;
+      // A branch counts once for each seed that reaches it.
+      counts_[name] += name.starts_with(kBranchPrefix) ? std::min<std::size_t>(count, 1) : count;
     }
     for (const auto& [kind, text] : outcome.findings) {
       seeds_of_[kind].insert(seed);
@@ -111,6 +116,8 @@ class Search {
         fmt::print("{:>9}  {}\n", count, name);
       } else if (count == 0) {
         unreached += fmt::format("never reached: {}\n", name.substr(kBranchPrefix.size()));
+      } else if (count * kSeldom < played_) {
+        fmt::print("{:>9}  seeds reach: {}\n", count, name.substr(kBranchPrefix.size()));
       }
     }
     fmt::print("{}", unreached);
