@@ -155,12 +155,19 @@ void SimClient::listen_to_formers() {
 
 // --- sending -------------------------------------------------------------------------------------
 
+// The judge expects a client to read a message within kTransit, so a pause must be shorter.
+bool SimClient::skips_tick() {
+  const bool skips = laziness_ > 0 && !chance.one_in(laziness_) && paused_ < kTransit * 2 / 3;
+  paused_ = skips ? paused_ + history_.plan.tick : Duration();
+  return skips;
+}
+
 void SimClient::exchange() {
   listen_to_formers();
   if (socket_ != nullptr && socket_->closed) {
     connection_->socket_closed = std::min(connection_->socket_closed, history_.now);
   }
-  if (socket_ == nullptr || (laziness_ > 0 && !chance.one_in(laziness_))) {
+  if (socket_ == nullptr || skips_tick()) {
     return;
   }
   read();

@@ -74,6 +74,7 @@ class SimClient final : private client::ClientEvents {
   void watch(mqtt::Sender sender, ByteView packet);
   void listen_to_formers();
   void end_connection();
+  bool skips_tick();
   void complain(const char* kind, const std::string& what) {
     outcome_.find(kind, name() + " " + what);
   }
@@ -96,6 +97,7 @@ class SimClient final : private client::ClientEvents {
   std::map<mqtt::PacketId, Change*> requests_;
   std::vector<Message*> at_most_once_;  // The messages at QoS 0 of this connection.
   Instant active_at_ = kBegin;
+  Duration paused_{};  // Since a lazy client last acted.
 };
 
 }  // namespace godwit::cluster_sim
