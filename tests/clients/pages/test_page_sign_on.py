@@ -68,6 +68,15 @@ class SignOn(WithPage, IdentityTest):
         self.page.fill("Name", name)
         self.page.press("Enter")
 
+    def end_sign_on(self):
+        """Drops the cookies until the page has noticed: an answer under way may bring a renewed one."""
+        def has_noticed():
+            shown = self.page.text()
+            self.page.command("Network.clearBrowserCookies")
+            return "The proxy asks you to sign on again" in shown
+
+        self.page.wait(has_noticed, "the request to sign on again")
+
     def test_a_person_steers_under_her_name_for_longer_than_a_token_lives(self):
         self.sign_on("ann")
         self.page.expect("ann@example.org · role operator", "The promise holds")
@@ -83,8 +92,7 @@ class SignOn(WithPage, IdentityTest):
         self.sign_on("bob")
         self.go("Live")
         self.page.expect("Your sign-on has the role viewer")
-        self.page.command("Network.clearBrowserCookies")
-        self.page.expect("The proxy asks you to sign on again")
+        self.end_sign_on()
         self.inspect("sign-on")
         # `click` cannot confirm a click that leaves the page.
         self.page.run("() => [...document.querySelectorAll('button')].find((one) => one.textContent === 'Sign on again').click()")
