@@ -148,7 +148,7 @@ def clients():
             name="Paho JavaScript in Node",
             key="paho_js_node",
             comes_from="npm, `paho-mqtt`",
-            advice="WebSocket only. Node has no `WebSocket` before version 22: give it that of the "
+            advice="WebSocket only. Node's own `WebSocket` takes no CA as an option: for that, give it the "
             "package `ws` as `globalThis.WebSocket`.",
             transports=("ws", "wss"),
             lacks={"tcp": ONLY_WEBSOCKET, "tls": ONLY_WEBSOCKET},
