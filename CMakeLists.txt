@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 # project() would make this version that of a parent project that has none.
 set(parent_version "${CMAKE_PROJECT_VERSION}")
 # Between two releases this is the number of the next one (docs/operations/releases.md).

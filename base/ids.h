@@ -53,9 +53,11 @@ using FilterId = StrongId<FilterIdTag, std::uint32_t>;
 
 }  // namespace godwit
 
+// NOLINTBEGIN(bugprone-std-namespace-modification): the standard allows it for our own types.
 template <class Tag, class Rep>
 struct std::hash<godwit::StrongId<Tag, Rep>> {
   std::size_t operator()(godwit::StrongId<Tag, Rep> id) const noexcept {
     return std::hash<Rep>{}(id.value());
   }
 };
+// NOLINTEND(bugprone-std-namespace-modification)

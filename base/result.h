@@ -4,8 +4,9 @@
 // types; `Error` is for start-up, where the reader needs a clear sentence.
 #pragma once
 
+#include <expected>
 #include <string>
-#include <tl/expected.hpp>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -17,18 +18,13 @@ struct Error {
 };
 using Problems = std::vector<Error>;
 
-// Holds a T or an E. Ignoring a Result is a compiler warning, and so an error. The base class is
-// tl::expected because g++ 12 has no std::expected in C++20; only this definition has to change
-// once it is available.
+// Holds a T or an E. Ignoring a Result is a compiler warning, and so an error.
 template <class T, class E = Error>
-class [[nodiscard]] Result : public tl::expected<T, E> {
- public:
-  using tl::expected<T, E>::expected;
-};
+using Result = std::expected<T, E>;
 
 template <class E>
-[[nodiscard]] tl::unexpected<std::decay_t<E>> fail(E&& error) {
-  return tl::unexpected<std::decay_t<E>>(std::forward<E>(error));
+[[nodiscard]] std::unexpected<std::decay_t<E>> fail(E&& error) {
+  return std::unexpected<std::decay_t<E>>(std::forward<E>(error));
 }
 
 }  // namespace godwit

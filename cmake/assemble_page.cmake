@@ -2,7 +2,7 @@
 # source of `assembled_page`.
 #
 #   cmake -DFOLDER=FOLDER -DROOM=ROOM -DOUTPUT=FILE -P assemble_page.cmake
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 include("${FOLDER}/parts.cmake")
 
 function(read_joined result)

@@ -12,9 +12,10 @@ option(GODWIT_PRECOMPILE "Precompile common headers (cmake/precompiled.cmake); n
 option(GODWIT_UNITY "Compile sources in batches: quick from scratch, slower after a change" ON)
 option(GODWIT_WERROR "Treat warnings as errors" OFF)
 
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF) # There are none, and the scan would read each source twice.
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/bin")
 
 if(NOT CMAKE_BUILD_TYPE AND PROJECT_IS_TOP_LEVEL)
@@ -24,8 +25,8 @@ elseif(NOT CMAKE_BUILD_TYPE)
   add_compile_options(-O2 -g1 -DNDEBUG) # The build type belongs to the parent project.
 endif()
 
-set(oldest_GNU 12)
-set(oldest_Clang 14)
+set(oldest_GNU 16)
+set(oldest_Clang 22)
 if(CMAKE_CXX_COMPILER_VERSION VERSION_LESS "${oldest_${CMAKE_CXX_COMPILER_ID}}")
   message(
     FATAL_ERROR
@@ -34,6 +35,8 @@ if(CMAKE_CXX_COMPILER_VERSION VERSION_LESS "${oldest_${CMAKE_CXX_COMPILER_ID}}")
       "compiler with -DCMAKE_CXX_COMPILER=PATH."
   )
 endif()
+
+include("${CMAKE_CURRENT_LIST_DIR}/standard_library.cmake")
 
 find_program(CCACHE_PROGRAM ccache)
 if(CCACHE_PROGRAM AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
@@ -47,10 +50,11 @@ if(CCACHE_PROGRAM AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
     list(APPEND variables "LD_PRELOAD=${JEMALLOC_FOR_COMPILERS}" MALLOC_CONF=thp:always)
   endif()
   # Paths below this folder are told relative to the build, so that another checkout finds what this
-  # one has compiled.
+  # one has compiled. The compiler is asked for its version, because it may be a wrapper script.
   set(CMAKE_CXX_COMPILER_LAUNCHER
-      env "CCACHE_BASEDIR=${PROJECT_SOURCE_DIR}" CCACHE_NOHASHDIR=1 CCACHE_COMPILERCHECK=content
-      CCACHE_IGNOREOPTIONS=--param=ggc-* ${variables} "${CCACHE_PROGRAM}"
+      env "CCACHE_BASEDIR=${PROJECT_SOURCE_DIR}" CCACHE_NOHASHDIR=1
+      "CCACHE_COMPILERCHECK=%compiler% --version" CCACHE_IGNOREOPTIONS=--param=ggc-* ${variables}
+      "${CCACHE_PROGRAM}"
   )
 endif()
 
@@ -71,17 +75,14 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   add_compile_options(-Wthread-safety)
   # Asio 1.22 does not recognise the coroutines of clang by itself.
   add_compile_definitions(ASIO_HAS_CO_AWAIT=1 ASIO_HAS_STD_COROUTINE=1)
-else()
-  # g++ 12 reports these falsely inside the standard library once it inlines (GCC bug 105651 and
-  # others). The address sanitizer and the analyzer of clang-tidy look at the same mistakes.
-  add_compile_options(-Wno-restrict -Wno-maybe-uninitialized)
-  add_compile_options(-Wno-error=array-bounds -Wno-error=stringop-overflow)
 endif()
 
 # Static libraries linked into position-independent executables only: -fPIE, which keeps the
 # inlining that -fPIC forbids.
 add_compile_options(-fPIE)
 add_link_options(-pie)
+# Debian's g++ passes these by itself, and others do not. The id finds the symbols of a stripped program.
+add_link_options(LINKER:--as-needed,--build-id)
 
 # __FILE__ in assertions and logs names the path inside the tree, on every machine alike.
 add_compile_options("-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=")

@@ -1,6 +1,6 @@
 # This script runs during `cmake --install`, with the variables that install.cmake sets. It writes
 # what the program prints about itself, and what depends on the prefix, which is not known earlier.
-cmake_policy(VERSION 3.25)
+cmake_policy(VERSION 4.4)
 
 get_filename_component(godwit_prefix "${CMAKE_INSTALL_PREFIX}/" ABSOLUTE)
 set(godwit_zsh site-functions)

@@ -1,6 +1,6 @@
 # Third-party libraries, found once. Rooms name the targets in PACKAGES:
 #
-#   fmt::fmt  tl::expected  Threads::Threads  asio::asio  OpenSSL::SSL  OpenSSL::Crypto
+#   fmt::fmt  Threads::Threads  asio::asio  OpenSSL::SSL  OpenSSL::Crypto
 #   PkgConfig::argon2  prometheus-cpp::core  CLI11::CLI11  tomlplusplus::tomlplusplus
 #   nlohmann_json::nlohmann_json  protobuf::libprotobuf-lite  benchmark::benchmark
 #   RocksDB::rocksdb-shared  PkgConfig::jemalloc  gRPC::grpc++  CURL::libcurl  PkgConfig::seccomp
@@ -12,7 +12,6 @@ set(THREADS_PREFER_PTHREAD_FLAG ON)
 find_package(Threads REQUIRED)
 find_package(PkgConfig REQUIRED)
 find_package(fmt REQUIRED)
-find_package(tl-expected REQUIRED)
 find_package(OpenSSL 3.0 REQUIRED)
 find_package(CURL 7.85 REQUIRED)
 find_package(prometheus-cpp REQUIRED)
@@ -64,6 +63,8 @@ find_library(GPR_LIBRARY gpr REQUIRED)
 find_library(ABSL_SYNCHRONIZATION_LIBRARY absl_synchronization REQUIRED) # Of gRPC's headers.
 add_library(gRPC::grpc++ INTERFACE IMPORTED)
 target_include_directories(gRPC::grpc++ SYSTEM INTERFACE "${GRPC_INCLUDE_DIR}")
+# Abseil includes <ciso646>, which answers with a #warning.
+target_compile_options(gRPC::grpc++ INTERFACE -Wno-cpp)
 target_link_libraries(
   gRPC::grpc++
   INTERFACE "${GRPCPP_LIBRARY}" "${GRPC_LIBRARY}" "${GPR_LIBRARY}"

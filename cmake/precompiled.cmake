@@ -2,9 +2,9 @@
 
 # <filesystem> would bring std::quoted, which hides private functions of that name in the rooms.
 set(GODWIT_HEADERS_system
-    algorithm array atomic bit charconv chrono condition_variable deque fstream functional future list
-    map memory mutex optional queue random ranges set span sstream string string_view thread
-    unordered_map unordered_set variant vector fmt/format.h tl/expected.hpp
+    algorithm array atomic bit charconv chrono condition_variable deque expected fstream functional
+    future list map memory mutex optional queue random ranges set span sstream string string_view
+    thread unordered_map unordered_set variant vector fmt/format.h
 )
 set(GODWIT_HEADERS_front ${GODWIT_HEADERS_system} broker/front/front.h)
 set(GODWIT_HEADERS_server ${GODWIT_HEADERS_system} broker/shard_server/server/shard_server.h)

@@ -7,12 +7,14 @@
 ARG DEBIAN=12
 
 FROM debian:${DEBIAN}-slim AS build
+# ./dev installs g++ and CMake with it, because those of Debian are too old.
+COPY --from=mambaorg/micromamba:2 /bin/micromamba /usr/local/bin/
 WORKDIR /source
 # The list of packages comes first, so that a change of the source does not install them anew.
 COPY dev ./
 COPY tools/dev tools/dev/
 COPY deploy/packages.txt deploy/
-RUN ./dev packages build package
+RUN ./dev packages build run package
 COPY . .
 RUN ./dev build release godwit && deploy/image_files.sh build/release/bin/godwit /image
 
@@ -24,6 +26,7 @@ RUN apt-get update -q \
     && apt-get clean && rm -rf /var/lib/apt/lists/* /var/cache/debconf/*-old /var/lib/dpkg/*-old \
     && useradd --uid 10001 --no-create-home --shell /usr/sbin/nologin godwit \
     && install -d -o godwit -g godwit -m 700 /data
+COPY --from=build /image/lib /usr/lib/
 COPY --from=build /image/godwit /image/godwit-health-check /usr/bin/
 USER 10001:10001
 VOLUME /data

@@ -33,8 +33,8 @@ class OverlayCursor final : public Cursor {
       if (!key) {
         return std::nullopt;
       }
-      if (const auto row = take(*key)) {
-        return std::optional(*row);
+      if (auto row = take(*key)) {
+        return row;
       }
     }
   }

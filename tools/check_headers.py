@@ -21,7 +21,7 @@ from testing import changes
 
 TOP = pathlib.Path(__file__).resolve().parent.parent
 FOLDERS = (*check_layers.SCANNED, "tests/testkit", "tests/model")
-FLAGS = ("-std=c++20", "-fsyntax-only", "-I.", "-DASIO_STANDALONE", "-DASIO_NO_DEPRECATED")
+FLAGS = ("-std=c++23", "-fsyntax-only", "-I.", "-DASIO_STANDALONE", "-DASIO_NO_DEPRECATED")
 
 
 def included_by_each(top: pathlib.Path) -> dict[str, set[str]]:

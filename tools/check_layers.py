@@ -28,7 +28,7 @@ class Room:
 
 # The rooms are in build order: a room may use only the rooms that are listed before it.
 ROOMS = {
-    "base": Room("base", libraries=("fmt", "expected")),
+    "base": Room("base", libraries=("fmt",)),
     "os": Room("base/os", pure=False),
     "mqtt": Room("broker/mqtt"),
     "storage": Room("storage"),
@@ -190,7 +190,6 @@ LIBRARIES = {
     "toml++": (("toml++/", "toml.hpp"), ("tomlplusplus::",)),
     "nlohmann": (("nlohmann/",), ("nlohmann_json::",)),
     "fmt": (("fmt/",), ("fmt::",)),
-    "expected": (("tl/expected.hpp",), ("tl::",)),
     "rocksdb": (("rocksdb/",), ("RocksDB::",)),
     "grpc": (("grpcpp/", "grpc/", "absl/"), ("gRPC::",)),
     "protobuf": (("google/protobuf/",), ("protobuf::",)),

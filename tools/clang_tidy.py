@@ -23,6 +23,7 @@ import tidy
 from testing import changes
 
 TOP = pathlib.Path(__file__).resolve().parent.parent
+PROGRAM = "clang-tidy-22"
 CONFIGURATIONS = (".clang-tidy", "tests/.clang-tidy")
 BATCH_FILES_MAX = 40
 # A batch consists of includes of source files.
@@ -40,7 +41,7 @@ class Batch:
 
 def hashes_of(top: pathlib.Path, included: dict[str, set[str]]) -> dict[str, str]:
     configuration = "".join((top / name).read_text() for name in CONFIGURATIONS)
-    settings = clean_cache.version_of("clang-tidy") + CHECKS_LEFT_OUT + configuration
+    settings = clean_cache.version_of(PROGRAM) + CHECKS_LEFT_OUT + configuration
     return clean_cache.hashes_of(top, included, settings)
 
 
@@ -81,7 +82,7 @@ def check(top: pathlib.Path, batch: Batch) -> tuple[set[str], dict[str, str]]:
             shutil.copy(top / name, pathlib.Path(folder, name))
         main.write_text("".join(f'#include "{top / path}"\n' for path in batch.paths))
         done = subprocess.run(
-            ["clang-tidy", "--quiet", f"--checks={CHECKS_LEFT_OUT}", str(main),
+            [PROGRAM, "--quiet", f"--checks={CHECKS_LEFT_OUT}", str(main),
              "--", *batch.flags, "-w"],  # The builds check the compiler's warnings.
             capture_output=True, text=True, check=False)
     found = {match.group(0).removeprefix(f"{top}/"): os.path.relpath(match.group(1), top)

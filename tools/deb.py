@@ -47,8 +47,9 @@ def build(output: pathlib.Path, prebuilt: pathlib.Path | None) -> pathlib.Path:
     write_changelog(work / "debian")
     environment = {**os.environ, "PREBUILT": str(prebuilt.resolve()) if prebuilt else ""}
     kind = ["--build=binary", "--no-pre-clean"] if prebuilt else []
-    subprocess.run(["dpkg-buildpackage", "--no-sign", *kind], cwd=work, env=environment,
-                   umask=0o022, check=True)
+    # dpkg does not know a g++ and a CMake from elsewhere. CMake checks all that the build needs.
+    subprocess.run(["dpkg-buildpackage", "--no-sign", "--no-check-builddeps", *kind], cwd=work,
+                   env=environment, umask=0o022, check=True)
     shutil.rmtree(work)
     return next(output.glob(f"godwit_{version}_*.deb"))
 

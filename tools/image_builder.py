@@ -1,7 +1,8 @@
 """Builds the image of deploy/Dockerfile.
 
 It uses docker or podman where one of them works. Otherwise buildah builds on a base that debootstrap
-makes, so that no registry is asked; that needs root, and build/image keeps the base.
+makes, and with this machine's micromamba, so that no registry is asked. That needs root, and
+build/image keeps the base.
 """
 
 import os
@@ -17,6 +18,8 @@ PLACE = TOP / "build" / "image"
 SUITES = {"12": "bookworm", "13": "trixie"}
 # Debian's slim images leave these folders of /usr/share empty, except for the licences.
 SLIMMED = ("doc", "info", "lintian", "locale", "man")
+# It stands in for the image from which the Dockerfile takes that program.
+MICROMAMBA = "localhost/mambaorg/micromamba:2"
 # The OCI format, which podman and buildah prefer, has no health check.
 DOCKER_FORMAT = {"BUILDAH_FORMAT": "docker"}
 
@@ -95,9 +98,17 @@ class Buildah:
     def _buildah(self, *words: object) -> str:
         return run("buildah", *words, env=self._environment)
 
+    def _has(self, image: str) -> bool:
+        return image in self._buildah("images", "--format", "{{.Name}}:{{.Tag}}").splitlines()
+
+    def _make_image(self, image: str, content: pathlib.Path, place: str) -> None:
+        container = self._buildah("from", "scratch")
+        self._buildah("copy", "--quiet", container, content, place)
+        self._buildah("commit", "--quiet", "--rm", container, image)
+
     def _make_base(self, release: str) -> None:
         base = f"localhost/debian:{release}-slim"
-        if base in self._buildah("images", "--format", "{{.Name}}:{{.Tag}}").splitlines():
+        if self._has(base):
             return
         with tempfile.TemporaryDirectory(dir=PLACE) as folder:
             print("debootstrap makes the base of the image", flush=True)
@@ -107,13 +118,23 @@ class Buildah:
             # debootstrap copies these files from this machine, but the image goes to other people.
             for name in ("hostname", "resolv.conf"):
                 (root / "etc" / name).write_text("")
-            container = self._buildah("from", "scratch")
-            self._buildah("copy", "--quiet", container, root, "/")
-            self._buildah("commit", "--quiet", "--rm", container, base)
+            self._make_image(base, root, "/")
+
+    def _prepare_micromamba(self) -> list[str]:
+        """Returns flags with which it trusts the CAs of this machine, which a proxy may need."""
+        if (program := shutil.which("micromamba")) and not self._has(MICROMAMBA):
+            self._make_image(MICROMAMBA, pathlib.Path(program).resolve(), "/bin/micromamba")
+        settings = PLACE / "conda"
+        settings.mkdir(exist_ok=True)
+        shutil.copy("/etc/ssl/certs/ca-certificates.crt", settings)
+        (settings / ".condarc").write_text("ssl_verify: /etc/conda/ca-certificates.crt\n")
+        return ["--volume", f"{settings}:/etc/conda:ro"]
 
     def build(self, context: pathlib.Path, release: str) -> None:
         self._make_base(release)
-        subprocess.run(["buildah", "build", "--pull=never", *build_flags(self._tag, release)],
+        compiles = "micromamba" in (context / "deploy" / "Dockerfile").read_text()
+        flags = self._prepare_micromamba() if compiles else []
+        subprocess.run(["buildah", "build", "--pull=never", *flags, *build_flags(self._tag, release)],
                        cwd=context, env=self._environment, check=True)
 
     def unpack(self, root: pathlib.Path) -> None:

@@ -55,8 +55,8 @@ class CompactText {
     return a.view() == b.view();
   }
   template <std::convertible_to<std::string_view> Text>
-  requires(!std::same_as<Text, CompactText>) friend bool operator==(const CompactText& a,
-                                                                    const Text& b) {
+    requires(!std::same_as<Text, CompactText>)
+  friend bool operator==(const CompactText& a, const Text& b) {
     return a.view() == std::string_view(b);
   }
 

@@ -79,12 +79,12 @@ struct CgroupTables {
     for (const std::string_view line : split(mounts, '\n')) {
       const auto fields = split(line, ' ');
       const std::string_view type = controller.empty() ? " - cgroup2 " : " - cgroup ";
-      if (fields.size() < 5 || line.find(type) == std::string_view::npos ||
+      if (fields.size() < 5 || !line.contains(type) ||
           !(controller.empty() || names_controller(fields.back(), controller))) {
         continue;
       }
       const std::string root = mount_path(fields[3]);
-      if (!group.starts_with(root) || group.find("/../") != std::string::npos) {
+      if (!group.starts_with(root) || group.contains("/../")) {
         continue;  // This mount does not show the group.
       }
       folders.push_back(mount_path(fields[4]));

@@ -18,7 +18,7 @@ void keep(int /*signal*/) { hung_up = 1; }
 }  // namespace
 
 bool hang_up_is_ignored() {
-  struct sigaction action {};
+  struct sigaction action{};
   return ::sigaction(SIGHUP, nullptr, &action) == 0 && action.sa_handler == SIG_IGN;
 }
 

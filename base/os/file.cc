@@ -24,7 +24,7 @@ Error system_error(const std::string& path, std::string_view what) {
 }
 
 bool exists(const std::string& path) {
-  struct stat state {};
+  struct stat state{};
   return ::lstat(path.c_str(), &state) == 0;
 }
 

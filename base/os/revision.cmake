@@ -1,6 +1,6 @@
 # Writes the revision of the source into a file of its own, at each build and only if it has changed:
 # cmake -DTOP=… -DOUT=… -P revision.cmake
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 
 # `git archive` fills in the stamp. A tree without a .git of its own may lie in the repository of
 # another project, whose revision is not ours.

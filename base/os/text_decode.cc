@@ -98,8 +98,7 @@ bool wide_to_utf8(const WideEncoding& encoding, std::string_view bytes, std::str
 
 std::string with_line_feeds(std::string_view text) {
   // A tool may have added one line feed to the end of a text whose lines end with CR.
-  const bool has_feeds =
-      text.substr(0, text.find_last_not_of("\r\n") + 1).find('\n') != std::string_view::npos;
+  const bool has_feeds = text.substr(0, text.find_last_not_of("\r\n") + 1).contains('\n');
   const std::string_view ends = has_feeds ? "\n" : "\r\n";
   std::string plain;
   plain.reserve(text.size());

@@ -28,7 +28,7 @@ Result<void> write_beside(const std::string& path, std::string_view text, bool k
     temporary.clear();
     return fail(std::move(error));
   }
-  struct stat old_state {};
+  struct stat old_state{};
   if (::stat(path.c_str(), &old_state) == 0) {
     // Keep the owner and group, or the broker may no longer be able to read the file.
     if (::fchown(file.get(), old_state.st_uid, old_state.st_gid) == 0) {
@@ -63,7 +63,7 @@ std::string real_path_of(const std::string& path) {
 
 // Kernels before 5.8 do not report mount points; there only EBUSY from a rename shows one.
 bool is_mount_point(const std::string& path) {
-  struct statx state {};
+  struct statx state{};
   return ::statx(AT_FDCWD, path.c_str(), 0, 0, &state) == 0 &&
          (state.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0;
 }
@@ -114,19 +114,19 @@ FolderLock::FolderLock(const std::string& path_in_it, Wait wait)
 }
 
 bool is_writable_file(const std::string& path) {
-  struct stat state {};
+  struct stat state{};
   return ::stat(path.c_str(), &state) == 0 && S_ISREG(state.st_mode) &&
          (state.st_mode & S_IWUSR) != 0 &&
          ::faccessat(AT_FDCWD, path.c_str(), W_OK, AT_EACCESS) == 0;
 }
 
 bool file_exists(const std::string& path) {
-  struct stat state {};
+  struct stat state{};
   return ::stat(path.c_str(), &state) == 0;
 }
 
 bool readable_by_others(const std::string& path) {
-  struct stat state {};
+  struct stat state{};
   if (::stat(path.c_str(), &state) != 0) {
     return false;
   }
@@ -167,7 +167,7 @@ Result<void> replace_file(const std::string& path, std::string_view text,
 }
 
 std::string stamp_of(const std::string& file) {
-  struct stat look {};
+  struct stat look{};
   if (file.empty() || stat(file.c_str(), &look) != 0) {
     return "-";
   }

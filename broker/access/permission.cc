@@ -25,7 +25,7 @@ std::optional<PatternLevel> parse_level(std::string_view text) {
       return PatternLevel{Kind::kAttribute, std::string(name)};
     }
   }
-  if (text.find("%c") != std::string_view::npos || text.find("%u") != std::string_view::npos) {
+  if (text.contains("%c") || text.contains("%u")) {
     return std::nullopt;
   }
   return PatternLevel{Kind::kLiteral, std::string(text)};
@@ -111,9 +111,8 @@ bool is_same_filter(std::string_view one, std::string_view other) {
 }
 
 bool has_stray_placeholder(const std::vector<PatternLevel>& pattern) {
-  return std::ranges::any_of(pattern, [](const PatternLevel& level) {
-    return level.text.find("%{") != std::string::npos;
-  });
+  return std::ranges::any_of(pattern,
+                             [](const PatternLevel& level) { return level.text.contains("%{"); });
 }
 
 bool is_attribute_name(std::string_view name) {

@@ -48,9 +48,7 @@ struct Fields;
   }
 
 template <class T>
-concept HasFields = requires {
-  Fields<T>::kName;
-};
+concept HasFields = requires { Fields<T>::kName; };
 
 // Returns nothing for a text that is no JSON, or is nested too deeply.
 [[nodiscard]] std::optional<Json> parse_json(std::string_view text);

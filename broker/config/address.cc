@@ -66,8 +66,7 @@ Result<std::vector<BindAddress>> parse_bind(std::string_view text) {
 }
 
 std::string address_text(std::string_view ip, std::uint16_t port) {
-  return ip.find(':') == std::string_view::npos ? fmt::format("{}:{}", ip, port)
-                                                : fmt::format("[{}]:{}", ip, port);
+  return !ip.contains(':') ? fmt::format("{}:{}", ip, port) : fmt::format("[{}]:{}", ip, port);
 }
 
 }  // namespace godwit::config

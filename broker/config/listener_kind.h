@@ -17,7 +17,7 @@ struct ListenerKind {
   std::string_view default_bind;
   bool tls;        // ListenerConfig::tls applies.
   bool websocket;  // ListenerConfig::websocket applies.
-  std::vector<ListenerConfig> ListenersConfig::*list;
+  std::vector<ListenerConfig> ListenersConfig::* list;
   gateway::GatewayId gateway = {};
 
   [[nodiscard]] constexpr bool uses_udp() const { return gateway == gateway::GatewayId::kCoap; }

@@ -100,7 +100,7 @@ constexpr OptionOfKinds kOptionsOfKinds[] = {
 
 // `list` is separated by a comma and a blank, and `word` has no blank.
 bool is_among(std::string_view word, std::string_view list) {
-  return fmt::format(" {}, ", list).find(fmt::format(" {}, ", word)) != std::string::npos;
+  return fmt::format(" {}, ", list).contains(fmt::format(" {}, ", word));
 }
 
 void check_kind(const Definition& definition, Flaws& flaws) {
@@ -318,7 +318,7 @@ void check_own_options(const Definition& definition, Flaws& flaws) {
 // The port is 0 if the pattern has none.
 std::optional<Endpoint> endpoint_of_pattern(std::string_view pattern) {
   pattern.remove_prefix(pattern.starts_with("*.") ? 2 : 0);
-  const bool has_port = !pattern.ends_with(']') && pattern.find(':') != std::string_view::npos;
+  const bool has_port = !pattern.ends_with(']') && pattern.contains(':');
   const auto all = outbound::parse_endpoints(std::string(pattern) + (has_port ? "" : ":1"));
   if (!all || all->size() != 1) {
     return std::nullopt;

@@ -54,12 +54,12 @@ Result<Route> parse_route(std::string_view text) {
   }
   const bool is_too_long = words.size() > kWordsMax;
   words.resize(kWordsMax);
-  const Route route{.pattern = words[0],
-                    .is_out = words[1] == "out" || words[1] == "both",
-                    .is_in = words[1] == "in" || words[1] == "both",
-                    .qos = words[2] == "0" ? mqtt::Qos::kAtMostOnce : mqtt::Qos::kAtLeastOnce,
-                    .local_prefix = words[3],
-                    .remote_prefix = words[4]};
+  Route route{.pattern = words[0],
+              .is_out = words[1] == "out" || words[1] == "both",
+              .is_in = words[1] == "in" || words[1] == "both",
+              .qos = words[2] == "0" ? mqtt::Qos::kAtMostOnce : mqtt::Qos::kAtLeastOnce,
+              .local_prefix = words[3],
+              .remote_prefix = words[4]};
   if (is_too_long || (!route.is_out && !route.is_in) ||
       (words[2] != "0" && words[2] != "1" && words[2] != "2")) {
     return fail(Error{"must be PATTERN out|in|both QOS [LOCAL_PREFIX REMOTE_PREFIX]"});

@@ -23,7 +23,7 @@ bool is_token(std::string_view text) {
   return !text.empty() && std::all_of(text.begin(), text.end(), [](char c) {
     const bool letter_or_digit =
         (c >= '0' && c <= '9') || (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z');
-    return letter_or_digit || kOthers.find(c) != std::string_view::npos;
+    return letter_or_digit || kOthers.contains(c);
   });
 }
 
@@ -88,7 +88,7 @@ Refused take_request_line(std::string_view line, std::optional<std::string_view>
     return Refusal{405, "only GET and HEAD are served"};
   }
   if (head.request.target.front() != '/' ||
-      (authority && (authority->empty() || authority->find('@') != std::string_view::npos))) {
+      (authority && (authority->empty() || authority->contains('@')))) {
     return bad_request("bad target");
   }
   head.request.method = method;

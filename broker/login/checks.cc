@@ -60,7 +60,7 @@ std::pair<std::string_view, std::string_view> url_option_of(const Definition& de
 void check_own_options(const Definition& definition, Flaws& flaws) {
   const std::string kind(name_of(definition.kind));
   for (const OwnOption& row : kOwnOptions) {
-    if (row.is_given(definition) && row.kinds.find(kind) == std::string_view::npos) {
+    if (row.is_given(definition) && !row.kinds.contains(kind)) {
       flaws.push_back(
           {row.option, "is not for the kind " + kind + ", only for " + std::string(row.kinds)});
     }

@@ -57,11 +57,10 @@ class ShapeCheck final : public json::json_sax_t {
 
 Result<json> parse_json(std::string_view text) {
   // The library takes a zero byte for the end of the text.
-  if (ShapeCheck check;
-      text.find('\0') != std::string_view::npos || !json::sax_parse(text, &check)) {
+  if (ShapeCheck check; text.contains('\0') || !json::sax_parse(text, &check)) {
     return fail(Error{"the JSON is malformed, repeats a name, or is nested too deeply"});
   }
-  return Result<json>(tl::in_place, json::parse(text, nullptr, false));
+  return Result<json>(std::in_place, json::parse(text, nullptr, false));
 }
 
 Result<void> read_roles(const json& value, std::string_view source, access::GrantTerms& terms) {

@@ -49,9 +49,4 @@ if(TARGET room_net)
   # operator new if not. One file could then free what another has allocated the other way, so this
   # makes the same choice for all files.
   target_compile_definitions(room_net PRIVATE ASIO_DISABLE_STD_ALIGNED_ALLOC)
-  # clang 14 cannot check the types of functions in a file with coroutines: "Cannot represent a
-  # difference across sections".
-  if(GODWIT_SANITIZE MATCHES "undefined" AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
-    target_compile_options(room_net PRIVATE -fno-sanitize=function)
-  endif()
 endif()

@@ -212,6 +212,7 @@ void Node::build_io_shares() {
 
 std::vector<net::IoReceiver> Node::receivers() const {
   std::vector<net::IoReceiver> all;
+  all.reserve(shares_.size());
   for (const std::unique_ptr<IoShare>& share : shares_) {
     all.push_back({&share->thread().mailbox(), &share->thread().probe()});
   }
@@ -228,6 +229,7 @@ void Node::build_distributor() {
 
 std::vector<net::IoMailbox*> Node::mailboxes() const {
   std::vector<net::IoMailbox*> all;
+  all.reserve(shares_.size());
   for (const std::unique_ptr<IoShare>& share : shares_) {
     all.push_back(&share->thread().mailbox());
   }

@@ -9,7 +9,7 @@ namespace godwit::outbound {
 bool is_word(std::string_view text, std::size_t size_max, std::string_view signs) {
   return !text.empty() && text.size() <= size_max && std::ranges::all_of(text, [&](char one) {
     return (one >= 'a' && one <= 'z') || (one >= 'A' && one <= 'Z') || (one >= '0' && one <= '9') ||
-           signs.find(one) != std::string_view::npos;
+           signs.contains(one);
   });
 }
 

@@ -51,8 +51,8 @@ Result<Endpoint> parse_endpoint(std::string_view text, std::uint16_t default_por
 }  // namespace
 
 std::string Endpoint::text() const {
-  return host.find(':') == std::string::npos ? fmt::format("{}:{}", host, port)
-                                             : fmt::format("[{}]:{}", host, port);
+  return !host.contains(':') ? fmt::format("{}:{}", host, port)
+                             : fmt::format("[{}]:{}", host, port);
 }
 
 Result<Url> parse_url(std::string_view text) {
@@ -76,7 +76,7 @@ Result<Url> parse_url(std::string_view text) {
       return fail(Error{"must not hold a password; name a password_file"});
     }
     auto user = percent_decoded(authority.substr(0, at));
-    if (!user || user->find('\0') != std::string::npos) {
+    if (!user || user->contains('\0')) {
       return fail(Error{"has a wrong %XX in its user name"});
     }
     url.user = std::move(*user);

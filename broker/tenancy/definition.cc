@@ -28,7 +28,7 @@ std::string_view flaw_of_mount(std::string_view mount) {
   }
   std::string_view level;
   for (mqtt::TopicLevels levels(mount); levels.next(level);) {
-    if (level.find('%') != std::string_view::npos && level != "%c" && level != "%u") {
+    if (level.contains('%') && level != "%c" && level != "%u") {
       return "may have % only in %c and %u, which stand for whole levels";
     }
   }

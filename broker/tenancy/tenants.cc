@@ -47,7 +47,7 @@ bool patterns_meet(std::string_view one, std::string_view other) {
   return one == other || one.empty() || other.empty() || covers(one, other) || covers(other, one);
 }
 
-tl::unexpected<Refusal> not_authorized(std::string_view explanation, std::string cause) {
+std::unexpected<Refusal> not_authorized(std::string_view explanation, std::string cause) {
   return fail(Refusal{ReasonCode::kNotAuthorized, explanation, std::move(cause)});
 }
 

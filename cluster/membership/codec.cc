@@ -180,9 +180,7 @@ bool read_ring(const v1::State& from, State& state) {
     return false;
   }
   for (const std::string& bytes : from.goals()) {
-    const auto is_in_ring = [&](char index) {
-      return from.ring().find(index) != std::string::npos;
-    };
+    const auto is_in_ring = [&](char index) { return from.ring().contains(index); };
     if (!fits_spread_group(bytes.size(), state.goals.size(), state) ||
         (!state.goals.empty() && bytes.size() != state.copies) ||
         !std::ranges::all_of(bytes, is_in_ring) ||

@@ -16,6 +16,9 @@ gpr_timespec due_after(Duration delay) {
 
 }  // namespace
 
+ThreadGroup::ThreadGroup(std::size_t count, Random& its_random)
+    : seats(count), random(its_random) {}
+
 PeerThread::PeerThread(ThreadGroup& group, std::size_t number, const Settings& settings,
                        const Ports& ports)
     : group_(group), common_(settings, group.certificates, ports, *group.queues[number], number) {}

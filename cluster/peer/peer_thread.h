@@ -33,7 +33,7 @@ class PeerThread;  // NOLINT(cppcoreguidelines-virtual-class-destructor): the cl
 
 // A ThreadGroup holds the peer threads and what they share. It is complete before they start.
 struct ThreadGroup {
-  ThreadGroup(std::size_t count, Random& its_random) : seats(count), random(its_random) {}
+  ThreadGroup(std::size_t count, Random& its_random);
 
   Seats seats;
   SharedRandom random;

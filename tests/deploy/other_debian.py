@@ -2,7 +2,7 @@
 
     tests/deploy/other_debian.py [SUITE]      trixie (Debian 13) unless told
 
-It needs root and debootstrap. build/debian/SUITE keeps the chroot and the packages.
+It needs root, debootstrap and micromamba. build/debian/SUITE keeps the chroot and the packages.
 """
 
 import os
@@ -26,6 +26,7 @@ exec env container=godwit-test chroot "$0" bash -euc "$1"
 INSIDE = """
 cd /source
 export CCACHE_DIR=/var/cache/ccache DEBIAN_FRONTEND=noninteractive
+./dev packages run
 ./dev deb --from-source
 apt-get update -q
 # Every name of the list has to exist in this release.
@@ -42,8 +43,9 @@ PYTHONPATH=tests/clients/compatibility:tests/clients/cli:tests/clients/mqtt ./de
 
 
 def main(suite: str = "trixie") -> int:
-    if os.geteuid() != 0:
-        print("other_debian: debootstrap and chroot need root", file=sys.stderr)
+    micromamba = shutil.which("micromamba")
+    if os.geteuid() != 0 or not micromamba:
+        print("other_debian: the chroot needs root, and its compiler needs micromamba", file=sys.stderr)
         return 2
     place = source_tree.TOP / "build" / "debian" / suite
     root = place / "root"
@@ -55,6 +57,10 @@ def main(suite: str = "trixie") -> int:
                        check=True)
         unfinished.rename(root)
     (root / "etc" / "hosts").write_text("127.0.0.1 localhost\n::1 localhost\n")
+    shutil.copy(micromamba, root / "usr" / "bin")
+    # A proxy may need the CAs that were added to this machine.
+    added = pathlib.Path("/usr/local/share/ca-certificates")
+    shutil.copytree(added, root / added.relative_to("/"), dirs_exist_ok=True)
     shutil.rmtree(root / "source", ignore_errors=True)
     source_tree.copy(root / "source")
     proxies = {name: value for name, value in os.environ.items() if name.endswith("_proxy")}

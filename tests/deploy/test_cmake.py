@@ -2,6 +2,7 @@
 
 import json
 import pathlib
+import re
 import subprocess
 import tempfile
 import unittest
@@ -40,6 +41,14 @@ class Install(InFolder):
                       (prefix / "lib/systemd/system/godwit.service").read_text())
         output_of(prefix / "bin/godwit", "config", "check", "--config", config,
                   "--directory", self.folder / "data")
+
+    def test_the_program_loads_the_compilers_library_from_its_own_prefix(self):
+        prefix = self.install()
+        has_own = (build_folder() / "lib/godwit/libstdc++.so.6").exists()
+        for godwit in (prefix / "bin/godwit", build_folder() / "bin/godwit"):
+            paths = re.findall(r"\(R(?:UN)?PATH\).*\[(.*)\]", output_of("readelf", "--dynamic", godwit))
+            self.assertEqual(paths, ["$ORIGIN/../lib/godwit"] if has_own else [])
+            self.assertEqual(f"=> {godwit.parent}/../lib/godwit/libstdc++" in output_of("ldd", godwit), has_own)
 
     def test_the_operators_files_are_not_replaced(self):
         files = list((self.install() / "etc/godwit").iterdir())

@@ -52,6 +52,7 @@ class Made(unittest.TestCase):
 
     def test_it_is_built_with_the_libraries_of_the_list(self):
         listed = (TOP / "deploy/packages.txt").read_text().split("[run]")[0]
+        listed = listed.replace("libc6-dev", "")  # No package names what build-essential brings.
         control = (TOP / "deploy/debian/control").read_text()
         self.assertCountEqual(*(re.findall(r"\S+-dev\b", text) for text in (listed, control)))
 

@@ -62,7 +62,7 @@ bool is_struck(Kind kind) {
   if (kind == Kind::kRead ? number < orders->strike : number != orders->strike) {
     return false;
   }
-  switch (orders->action) {
+  switch (orders->action.load()) {
     case Action::kKill:
       ::kill(::getpid(), SIGKILL);
       break;
@@ -86,7 +86,7 @@ Result call(Kind kind, long number, Arguments... arguments) {
 extern "C" {
 
 ssize_t write(int file, const void* data, size_t size) {
-  struct stat status {};
+  struct stat status{};
   // Threads wake each other by writes too, and these never fail.
   if (::fstat(file, &status) != 0 || !S_ISREG(status.st_mode)) {
     return ::syscall(SYS_write, file, data, size);

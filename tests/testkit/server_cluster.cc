@@ -271,9 +271,8 @@ void ServerCluster::hear(std::size_t node, const Answers::One& answer) {
 
 ServerCluster::Routes ServerCluster::routes_of(std::size_t node) {
   Routes routes;
-  for_each_route(server(node).shards(), [&](const RouteTold& route) {
-    ++routes[{route.shard, route.filter}];
-  });
+  for_each_route(server(node).shards(),
+                 [&](const RouteTold& route) { ++routes[{route.shard, route.filter}]; });
   return routes;
 }
 

@@ -1,4 +1,4 @@
-// Debian's librdkafka uses the threads of C11, which the sanitizer of clang 14 does not know. Such
+// Debian's librdkafka uses the threads of C11, which the sanitizer of clang does not know. Such
 // a thread crashes at its first call into the sanitizer. In glibc the types are those of POSIX.
 
 #include <pthread.h>

@@ -57,7 +57,7 @@ class Callback {
   static void cancel(void* self) { static_cast<Callback*>(self)->end(&Callback::on_cancel_); }
 
  private:
-  void end(Function* Callback::*function) {
+  void end(Function* Callback::* function) {
     __tsan_acquire(this);
     if (this->*function != nullptr) {
       (this->*function)(argument_);

@@ -58,7 +58,7 @@ called_from_lib:liblz4.so
 # call the locks of POSIX itself, which the sanitizer has to see.
 called_from_lib:linux-gnu/librdkafka.so
 
-# gRPC and RocksDB copy and free their strings here. Our strings do not come here, because in C++20
+# gRPC and RocksDB copy and free their strings here. Our strings do not come here, because in C++23
 # the compiler puts std::string into the program.
 called_from_lib:libstdc++.so
 )";

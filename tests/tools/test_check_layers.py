@@ -10,7 +10,7 @@ class Layers(PlantedTree):
         return check_layers.check_tree(self.top)[1]
 
     def test_accepts_what_the_table_allows(self):
-        self.write("base/result.h", "#include <tl/expected.hpp>\n#include <string>\n")
+        self.write("base/result.h", "#include <expected>\n#include <string>\n")
         self.write("broker/mqtt/text/topic.h", '#include "base/result.h"\n')
         self.write(
             "broker/session/session.cc", '#include "broker/mqtt/text/topic.h"\n#include <fmt/core.h>\n'

@@ -19,7 +19,7 @@ class ClangTidy(PlantedTree):
         self.write("base/two.cc", "int two() { return 2; }\n")
         self.write("build/tidy/compile_commands.json", json.dumps([
             {"file": f"{self.top}/base/{name}.cc",
-             "command": f"clang++ -std=c++20 -I{self.top} -o base.dir/{name}.o -c base/{name}.cc"}
+             "command": f"clang++ -std=c++23 -I{self.top} -o base.dir/{name}.o -c base/{name}.cc"}
             for name in ("one", "two")]))
 
     def expect(self, exit_code, summary, *arguments):

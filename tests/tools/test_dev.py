@@ -37,7 +37,7 @@ class FirstRun(CopyOfDev):
         super().setUp()
         shutil.copy(TOP / "CMakePresets.json", self.top)
         self.write("CMakeLists.txt", """\
-            cmake_minimum_required(VERSION 3.25)
+            cmake_minimum_required(VERSION 4.4)
             project(small CXX)
             set(CMAKE_RUNTIME_OUTPUT_DIRECTORY bin)
             add_executable(godwit main.cc)
@@ -67,11 +67,26 @@ class FirstRun(CopyOfDev):
         self.write("main.cc", "#error planted\n\n")
         self.assert_stops(run(self.dev, "run"), "error: #error planted", "FAILED after")
 
-    def test_names_another_compiler_in_the_path(self):
-        (self.top / "other").mkdir()
-        shutil.copy("/bin/false", self.top / "other" / "g++")
+    def with_program(self, name, script):
+        """Returns an environment whose PATH begins with this program."""
+        self.write(f"other/{name}", f"#!/bin/sh\n{script}\n")
+        (self.top / "other" / name).chmod(0o755)
+        return {**os.environ, "PATH": f"{self.top}/other:{os.environ['PATH']}"}
+
+    def test_names_another_protoc_in_the_path(self):
+        self.write("main.cc", "#error planted\n")
+        done = run(self.dev, "run", env=self.with_program("protoc", "exit 1"))
+        self.assert_stops(done, f"used {self.top}/other/protoc", "out of PATH")
+
+    def test_names_a_compiler_that_is_too_old(self):
+        self.with_program("g++", "echo 'g++ (Debian 12.2.0-14) 12.2.0'")
         done = run(self.dev, "run", env={**os.environ, "PATH": f"{self.top}/other:/usr/bin:/bin"})
-        self.assert_stops(done, f"used {self.top}/other/g++", "export PATH=/usr/bin:$PATH")
+        self.assert_stops(done, "needs g++ 16 or later, and PATH has 12.2.0", "micromamba")
+
+    def test_stops_if_a_newer_cmake_cannot_be_installed(self):
+        self.with_program("cmake", "echo 'cmake version 4.3.9'")
+        done = run(self.dev, "run", env=self.with_program("micromamba", "exit 1"))
+        self.assert_stops(done, "could not install cmake=4.4")
 
     @needs_namespaces
     def test_names_a_disk_that_filled_up(self):

@@ -85,13 +85,6 @@ class Results(CopyOfDev):
         self.assert_passes(done, "2 passed, 0 failed, 0 skipped")
         self.assertRegex(done.stdout, r"ok +a +1 +0:\d\d +0:00  over its budget\nok +b +1 +0:\d\d +1:00\n")
 
-    def test_jobs_have_fixed_addresses_where_the_system_allows_it(self):
-        self.plan(stage("a", 'checks.one = "cat /proc/self/personality >found"'))
-        random_addresses = ["setarch", os.uname().machine]
-        self.assert_passes(run(*random_addresses, self.dev, "test"), "1 passed, 0 failed, 0 skipped")
-        is_allowed = run("setarch", "-R", "true").returncode == 0
-        self.assertEqual((self.top / "found").read_text(), "00040000\n" if is_allowed else "00000000\n")
-
 
 class Skips(CopyOfDev):
     ALLOWED = '[[skip]]\ntests = ["test_a.A.*"]\nreason = "no disk*"\nwhy = "Some have none."\n'

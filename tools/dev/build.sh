@@ -21,12 +21,11 @@ locked() {
 # Debian's libraries fit Debian's tools, and a tool of the same name may hide one of these.
 stop_if_a_tool_is_foreign() {
   local tool found
-  for tool in g++ cmake protoc pkg-config; do
+  for tool in protoc pkg-config; do
     found="$(command -v "$tool")" || continue
     [ ! -e "/usr/bin/$tool" ] || [ "$found" -ef "/usr/bin/$tool" ] ||
-      [ "$found" -ef /usr/bin/ccache ] ||
-      die "the build used $found, which comes before /usr/bin/$tool in PATH. To build with the" \
-        "tools of the system, run this and start again: rm -rf build; export PATH=/usr/bin:\$PATH"
+      die "the build used $found, which comes before /usr/bin/$tool in PATH. Take its folder out" \
+        "of PATH, remove the folder build, and start again."
   done
 }
 
@@ -84,6 +83,7 @@ verb_build() {
 }
 
 # A checkout of its own, built by its own ./dev. Only the path goes to standard output.
+# A commit without tools/dev/toolchain.sh is written for Debian's own compiler and CMake.
 verb_previous() {
   [ $# -eq 1 ] || die "previous takes one commit"
   local commit folder
@@ -91,7 +91,9 @@ verb_previous() {
   folder="build/previous/${commit:0:12}"
   [ -d "$folder/.git" ] || git clone --quiet --shared --no-checkout "$TOP" "$folder"
   git -C "$folder" checkout --quiet --force --detach "$commit"
-  "$folder/dev" build release godwit >&2 || die "commit $commit does not build"
+  local path="$PATH"
+  [ -e "$folder/tools/dev/toolchain.sh" ] || path="/usr/bin:$PATH"
+  PATH="$path" "$folder/dev" build release godwit >&2 || die "commit $commit does not build"
   say "$TOP/$folder/build/release/bin/godwit"
 }
 

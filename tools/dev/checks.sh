@@ -12,7 +12,7 @@ source_files() { files_like '*.h' '*.cc'; }
 
 check_format() {
   local found
-  found="$(source_files | xargs -r -d '\n' clang-format --dry-run 2>&1 |
+  found="$(source_files | xargs -r -d '\n' clang-format-22 --dry-run 2>&1 |
     sed -nE 's/^([^: ]+):[0-9]+:[0-9]+: .*/\1: not formatted/p' | uniq)"
   [ -z "$found" ] || { say "$found" && return 1; }
 }
@@ -37,7 +37,7 @@ configure_tidy() { configure tidy && compile tidy room_proto >/dev/null; }
 # clang-tidy on the files named on standard input. A header is read through its source file.
 clang_tidy() {
   sort -u | xargs -r -d '\n' -n 1 -P "$(jobs_max)" \
-    clang-tidy --quiet -p build/tidy 2>&1 |
+    clang-tidy-22 --quiet -p build/tidy 2>&1 |
     sed -E '/^[0-9]+ warnings? (and [0-9]+ errors? )?generated|^Suppressed |^Use -header-filter/d'
 }
 
@@ -88,8 +88,8 @@ verb_tidy() {
 
 verb_format() {
   if [ $# -gt 0 ]; then
-    clang-format -i "$@"
+    clang-format-22 -i "$@"
   else
-    source_files | xargs -r -d '\n' clang-format -i
+    source_files | xargs -r -d '\n' clang-format-22 -i
   fi
 }

@@ -39,7 +39,6 @@ deep_sim() {
 deep_tidy() { source_files | for_clang_tidy | clang_tidy; }
 
 verb_deep() {
-  fix_addresses deep
   STEPS=20
   step "packages" "$PACKAGES_HINT" packages build run test test-all image
   configure_and_compile tsan unit_tests godwit

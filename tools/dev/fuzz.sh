@@ -26,7 +26,6 @@ fuzz_merge() {
 readonly FUZZ_HINT="the input is in build/fuzz/findings; run build/fuzz/bin/fuzz_<name> on it alone"
 
 verb_fuzz() {
-  fix_addresses fuzz "$@"
   local name="" runs=1000000 merge=no
   while [ $# -gt 0 ]; do
     case "$1" in

@@ -65,14 +65,12 @@ install_missing() {
 }
 
 packages() {
-  if ! command -v dpkg-query >/dev/null || ! command -v apt-get >/dev/null; then
+  if command -v dpkg-query >/dev/null && command -v apt-get >/dev/null; then
+    install_missing "$@" || return
+  else
     say "dev: not a Debian system; deploy/packages.txt says what is needed" >&2
-    return 0
   fi
-  local groups="$*"
-  case " $groups " in *" test-all "*) command -v npm >/dev/null || groups="$groups node" ;; esac
-  # shellcheck disable=SC2086  # a list of words
-  install_missing $groups
+  require_toolchain "$@"
 }
 readonly PACKAGES_HINT="see the lines above; the list is deploy/packages.txt, made for Debian 12 and 13"
 

@@ -8,18 +8,7 @@ build_releases() {
   for commit in $commits; do verb_previous "$commit"; done
 }
 
-# Starts ./dev again with these arguments, unless addresses are already fixed or cannot be. With the
-# widest randomisation of addresses, a program with a sanitizer of clang 14 may crash at its start.
-fix_addresses() {
-  local fixed
-  fixed="$(setarch -R cat /proc/self/personality 2>/dev/null)" || return 0
-  if [ "$fixed" != "$(cat /proc/self/personality)" ]; then
-    exec setarch -R "$TOP/dev" "$@"
-  fi
-}
-
 verb_test() {
-  fix_addresses test "$@"
   case " $* " in
     *" --list "* | *" --help "* | *" -h "*) ;;
     *" all "*) packages build run test && build_releases ;;

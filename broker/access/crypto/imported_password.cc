@@ -72,7 +72,7 @@ bool fits_bcrypt(std::string_view hash, std::string_view password) {
       CRYPTO_memcmp(made + kDigestAt, hash.data() + kDigestAt, hash.size() - kDigestAt) == 0;
   OPENSSL_cleanse(state.get(), sizeof(crypt_data));
   // libcrypt stops at a zero byte, and would ignore the rest.
-  return fits && password.find('\0') == std::string_view::npos;
+  return fits && !password.contains('\0');
 }
 
 }  // namespace godwit::crypto

@@ -54,7 +54,7 @@ bool Argon2PasswordHasher::verify(std::string_view encoded_hash, std::string_vie
     return DrawnHasher().verify(encoded_hash, password);
   }
   // The library stops at a zero byte, so a zero inside the text would hide the rest.
-  if (encoded_hash.find('\0') != std::string_view::npos) {
+  if (encoded_hash.contains('\0')) {
     return false;
   }
   const std::string encoded(encoded_hash);

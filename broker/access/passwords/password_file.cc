@@ -44,7 +44,7 @@ std::optional<std::string> find_fault(const PasswordLine& line) {
   if (const auto demands = demands_of_imported_form(line.hash)) {
     return subject + "not " + *demands + "; set it with godwit passwd FILE USER";
   }
-  const bool may_be_plain = line.hash.find('$') == std::string_view::npos;
+  const bool may_be_plain = !line.hash.contains('$');
   return subject +
          "neither a valid $argon2id$v=19$m=…,t=…,p=…$salt$hash, a valid "
          "SCRAM-SHA-256$iterations:salt$key:key nor one of Mosquitto, bcrypt, $sha256$ or "
@@ -127,7 +127,7 @@ std::string_view PasswordFile::dummy_hash() { return kDummyHash; }
 
 void PasswordFile::set(std::string_view user_name, std::string_view encoded_hash) {
   CHECK(valid_user_name(user_name));
-  CHECK(encoded_hash.find('\n') == std::string_view::npos);
+  CHECK(!encoded_hash.contains('\n'));
   hashes_.insert_or_assign(std::string(user_name), std::string(encoded_hash));
 }
 

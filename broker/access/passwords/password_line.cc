@@ -94,7 +94,7 @@ std::optional<PasswordLine> PasswordLine::parse(std::string_view line) {
     return std::nullopt;
   }
   // A name cannot contain a tab, so a tab next to it is only layout.
-  const bool has_tab = name.find('\t') != std::string_view::npos;
+  const bool has_tab = name.contains('\t');
   return PasswordLine{has_tab ? without_blanks(name) : name, hash, is_well_formed};
 }
 

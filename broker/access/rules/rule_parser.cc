@@ -154,9 +154,7 @@ std::optional<std::string> parse_topics(Words& words, Rule& rule) {
 
 // Other brokers give such levels a meaning.
 std::string_view doubt_about_level(std::string_view level, bool is_allow) {
-  const auto has = [&](std::string_view part) {
-    return level.find(part) != std::string_view::npos;
-  };
+  const auto has = [&](std::string_view part) { return level.contains(part); };
   if (has("%{")) {
     return "%{NAME} stands only for a whole level, so it is plain text here";
   }
@@ -167,8 +165,7 @@ std::string_view doubt_about_level(std::string_view level, bool is_allow) {
   std::string lower = in_lower_case(level);
   std::erase(lower, '_');
   if (has("${") || lower == "%u" || lower == "%c" || lower == "$username" || lower == "$clientid" ||
-      lower.find("{username}") != std::string::npos ||
-      lower.find("{clientid}") != std::string::npos) {
+      lower.contains("{username}") || lower.contains("{clientid}")) {
     return "a placeholder such as ${username} is plain text here; write %u, %c or %{NAME} as a "
            "whole level";
   }

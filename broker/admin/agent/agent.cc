@@ -75,9 +75,10 @@ std::string Agent::answer(std::string_view question) {
                OfShard<DelayedQuestion>, OfShard<DueQuestion>, ExcludeQuestion, UsesQuestion,
                TenantsQuestion, OfShard<RemainsQuestion>>(
           parse_as<Envelope>(question).value_or(Envelope()));
-  return text_of(json_of(body ? Envelope{.body = *std::move(body)}
+  const Envelope reply = body ? Envelope{.body = *std::move(body)}
                               : Envelope{std::string(body.error().kind.name), body.error().detail,
-                                         body.error().kind.status}));
+                                         body.error().kind.status};
+  return text_of(json_of(reply));
 }
 
 void Agent::look() {

@@ -55,7 +55,7 @@ struct Problem {
 template <class T>
 using Outcome = Result<T, Problem>;
 
-[[nodiscard]] inline tl::unexpected<Problem> problem(const ProblemKind& kind, std::string detail) {
+[[nodiscard]] inline std::unexpected<Problem> problem(const ProblemKind& kind, std::string detail) {
   return fail(Problem{kind, std::move(detail)});
 }
 

@@ -119,8 +119,7 @@ bool is_of_tenant(const session::SessionView& view, std::string_view tenant) {
 }  // namespace
 
 bool is_selected(const session::SessionView& view, const Selection& selection) {
-  return view.client_id().find(selection.search) != std::string_view::npos &&
-         is_of_tenant(view, selection.tenant) &&
+  return view.client_id().contains(selection.search) && is_of_tenant(view, selection.tenant) &&
          (selection.user.empty() || view.user() == selection.user) &&
          (selection.host.empty() || host_in(view.address()) == selection.host);
 }

@@ -227,7 +227,7 @@ Outcome<Listed<session::SessionFacts>> ShardAnswers::to(const SessionsQuestion& 
 Outcome<Listed<SubscriberFacts>> ShardAnswers::to(const SubscribersQuestion& question) {
   const auto fits = [&](const std::string& filter) {
     return (question.group.empty() || filter == question.group) &&
-           filter.find(question.filter_search) != std::string::npos &&
+           filter.contains(question.filter_search) &&
            (question.topic.empty() || mqtt::matches(mqtt::TopicFilter::from_checked(filter),
                                                     mqtt::TopicName::from_checked(question.topic)));
   };

@@ -26,7 +26,7 @@ std::optional<AccessRecord> read_access_record(std::string_view value) {
     rest.remove_prefix(before.size());
     text = rest.substr(0, rest.find('"'));
     rest.remove_prefix(text.size());
-    return text.find('\\') == std::string::npos;
+    return !text.contains('\\');
   };
   AccessRecord record;
   if (take(R"({"name":")", record.name) && take(R"(","text":")", record.text) &&
@@ -70,7 +70,7 @@ std::string StoredAccess::name_in(std::string_view key) {
   return name;
 }
 
-PackedMap StoredAccess::*StoredAccess::map_of(std::string_view key) {
+PackedMap StoredAccess::* StoredAccess::map_of(std::string_view key) {
   const std::string_view kind = key.substr(0, key.find('/'));
   for (const auto& [its, map] : {std::pair(kBanRecord, &StoredAccess::ban_records_),
                                  {kRuleRecord, &StoredAccess::rule_records_},

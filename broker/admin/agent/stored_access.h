@@ -108,7 +108,7 @@ class StoredAccess {
 
  private:
   // The argument is a kind or a key.
-  [[nodiscard]] static PackedMap StoredAccess::*map_of(std::string_view key);
+  [[nodiscard]] static PackedMap StoredAccess::* map_of(std::string_view key);
   void erase(std::string_view key);
 
   access::StoredUsers users_;

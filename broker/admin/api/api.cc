@@ -20,14 +20,14 @@ constexpr std::string_view kDone = "done";
 // A request that has waited this long for a thread is not begun, since its caller may have left.
 constexpr Duration kWaitingTime = std::chrono::seconds(8);
 
-tl::unexpected<Problem> too_busy() {
+std::unexpected<Problem> too_busy() {
   return problem(kUnavailable, "The node stops, or too many requests wait. Try again.");
 }
 
 // Names the first and the last user of an import's batch. A line without a colon may be a secret.
 std::string audited_batch(std::string_view lines) {
   const auto name_in = [](std::string_view line) {
-    return line.find(':') == std::string_view::npos ? "" : line.substr(0, line.find(':'));
+    return !line.contains(':') ? "" : line.substr(0, line.find(':'));
   };
   lines.remove_suffix(lines.ends_with('\n') ? 1 : 0);
   return fmt::format("{} users, from {} to {}", std::ranges::count(lines, '\n') + 1,

@@ -233,7 +233,7 @@ Outcome<Json> read_arguments(const Route& route, std::string_view target, std::s
       all[name] = *parameter.fallback;
     }
   }
-  return Outcome<Json>(tl::in_place, std::move(all));
+  return Outcome<Json>(std::in_place, std::move(all));
 }
 
 std::string spelling_of(const access::AddressRange& range) {

@@ -65,7 +65,7 @@ Gathered<std::string> Call::exchange(const Envelope& question, const std::string
 }
 
 Outcome<std::string> Call::chosen_node() const {
-  const std::string name = text("node");
+  std::string name = text("node");
   std::string names;
   for (const Member& member : host().members()) {
     if (name.empty() || member.name == name) {
@@ -158,7 +158,7 @@ Outcome<void> Call::raise_level() const {
   return {};
 }
 
-tl::unexpected<Problem> Call::bad_cursor() {
+std::unexpected<Problem> Call::bad_cursor() {
   return problem(kInvalid, "`cursor` must be the field `next` of a page of this list.");
 }
 

@@ -125,7 +125,7 @@ class Call {
   [[nodiscard]] std::optional<ShardId> only_shard(const Route& route) const;
   [[nodiscard]] Gathered<std::string> exchange(const Envelope& question, const std::string& only,
                                                Duration time) const;
-  [[nodiscard]] static tl::unexpected<Problem> bad_cursor();
+  [[nodiscard]] static std::unexpected<Problem> bad_cursor();
 
   Agent& agent_;
   const Operator& who_;

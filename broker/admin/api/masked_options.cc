@@ -17,9 +17,8 @@ bool has_quoted_text(std::string_view sql) {
       return true;
     }
   }
-  return std::ranges::any_of(std::array{"'", "--", "/*"}, [&](const char* mark) {
-    return sql.find(mark) != std::string_view::npos;
-  });
+  return std::ranges::any_of(std::array{"'", "--", "/*"},
+                             [&](const char* mark) { return sql.contains(mark); });
 }
 
 // The `body` of a webhook is one of three words, but that of an authenticator is any text.

@@ -20,7 +20,7 @@ std::vector<Route> about_sessions(std::vector<Route> all) {
 }  // namespace
 
 Route::Place Route::place_of(const Parameter& parameter) const {
-  if (path.find('{' + std::string(parameter.name) + '}') != std::string_view::npos) {
+  if (path.contains('{' + std::string(parameter.name) + '}')) {
     return Place::kPath;
   }
   return method == "POST" || method == "PUT" ? Place::kBody : Place::kQuery;

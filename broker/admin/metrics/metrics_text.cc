@@ -150,7 +150,7 @@ void append_threads(const ProcessMetrics& process, std::vector<MetricFamily>& fa
                             "Time in which a CPU quota held the process back, of all cores.",
                             MetricKind::kCounter,
                             static_cast<double>(process.grant.throttled_microseconds) / 1e6));
-  const auto append = [&](const char* name, const char* help, std::uint64_t ThreadTimes::*field) {
+  const auto append = [&](const char* name, const char* help, std::uint64_t ThreadTimes::* field) {
     families.push_back({name, help, MetricType::Counter, {}});
     for (const ThreadTimes& times : process.threads) {
       ClientMetric metric = value_of(MetricKind::kCounter, static_cast<double>(times.*field) / 1e6);

@@ -22,7 +22,7 @@ std::string read_file(const char* path) {
 std::uint64_t open_descriptors() {
   // Since Linux 6.2 the directory's size is the number of open descriptors. Listing a million
   // entries would take a second.
-  struct stat folder {};
+  struct stat folder{};
   if (stat("/proc/self/fd", &folder) == 0 && folder.st_size > 0) {
     return static_cast<std::uint64_t>(folder.st_size);
   }

@@ -32,7 +32,7 @@ namespace {
 constexpr Duration kBackupPollInterval = std::chrono::milliseconds(20);
 constexpr Duration kBackupProgressInterval = std::chrono::seconds(5);
 
-tl::unexpected<Error> not_whole(const std::string& why) {
+std::unexpected<Error> not_whole(const std::string& why) {
   return fail(Error{"the backup is not whole: " + why});
 }
 

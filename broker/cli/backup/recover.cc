@@ -23,7 +23,7 @@ namespace {
 
 namespace rocks = storage::rocks;
 
-tl::unexpected<Problems> refuse_recovery(std::string text) {
+std::unexpected<Problems> refuse_recovery(std::string text) {
   return fail(Problems{Error{std::move(text)}});
 }
 

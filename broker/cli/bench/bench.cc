@@ -202,8 +202,9 @@ class BenchRun final : private Fleet::Listener {
     const Instant due(Duration(static_cast<std::int64_t>(stamp.number(8) & INT64_MAX)));
     const bool is_whole = message.payload.size() == command_.payload_bytes &&
                           topic < topics_.size() && message.topic.text() == topics_[topic] &&
-                          std::ranges::all_of(message.payload.subspan(kStampBytes),
-                                              [](std::byte one) { return one == kBenchFiller; });
+                          std::ranges::all_of(
+                              message.payload.subspan(kStampBytes),
+                              [](std::byte one) { return one == kBenchFiller; });
     if (ledger_.received(client, is_whole ? topic : UINT32_MAX, place)) {
       result_.delivery.add(last_news_ - std::max(due, returned_));
     }

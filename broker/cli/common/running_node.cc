@@ -33,7 +33,7 @@ Result<std::string> read_token(const std::string& file) {
   if (!text) {
     return text;
   }
-  const std::string token(without_blanks(std::string_view(*text).substr(0, text->find('\n'))));
+  std::string token(without_blanks(std::string_view(*text).substr(0, text->find('\n'))));
   if (!is_one_word(token) || token.find_first_of(":\"'") != std::string::npos) {
     return fail(Error{
         file + ": its first line must be a token that `godwit token` has printed, without quotes"});
@@ -49,7 +49,7 @@ net::HttpEndpoint socket_in(const std::string& directory) {
 bool may_mean_development(const config::ConfigSources& sources) {
   Problems ignored;
   const config::EnvironmentSettings named = config::read_environment(sources.environment, ignored);
-  struct stat store {};
+  struct stat store{};
   return !sources.file && !named.file && !named.profile &&
          ::stat(std::string(config::kDevelopmentDirectory).c_str(), &store) == 0 &&
          store.st_uid == ::geteuid();
@@ -68,7 +68,7 @@ Result<net::HttpEndpoint> endpoint_of(const RemoteNode& remote) {
   net::ServerAddress server{.host = std::string(peer::host_of(address))};
   server.port = whole_number<std::uint16_t>(address.substr(address.rfind(':') + 1)).value_or(0);
   const bool is_address =
-      is_one_word(server.host) && server.host.find('/') == std::string::npos && server.port != 0;
+      is_one_word(server.host) && !server.host.contains('/') && server.port != 0;
   if (!(is_url || is_address) || !is_one_word(address) || address.ends_with("://") ||
       address.find_first_of("?#@") != std::string_view::npos) {
     return fail(
@@ -191,7 +191,7 @@ Result<admin::Json, ApiFailure> RunningNode::call(std::string_view method, std::
   if (!json || !json->is_object()) {
     return fail(text ? ApiFailure{"the answer is not that of a Godwit node"} : text.error());
   }
-  return Result<admin::Json, ApiFailure>(tl::in_place, *std::move(json));
+  return Result<admin::Json, ApiFailure>(std::in_place, *std::move(json));
 }
 
 int complain(std::string_view text) {

@@ -14,7 +14,7 @@
 
 namespace CLI {  // NOLINT(readability-identifier-naming): its library spells it so.
 class App;
-class Option;
+class Option;  // NOLINT(bugprone-forward-declaration-namespace): not config::Option.
 }  // namespace CLI
 
 namespace godwit::cli {
@@ -22,7 +22,7 @@ namespace godwit::cli {
 class Command {
  public:
   template <class Values>
-  requires requires(const Values& values) { run_command(values); }
+    requires requires(const Values& values) { run_command(values); }
   Command(Values values)  // NOLINT(google-explicit-constructor)
       : values_(std::move(values)),
         run_([](const std::any& any) { return run_command(std::any_cast<const Values&>(any)); }) {

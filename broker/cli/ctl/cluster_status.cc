@@ -23,8 +23,7 @@ constexpr Duration kStatusDeadline = std::chrono::seconds(10);
 constexpr std::size_t kDiskDigits = 8;
 
 std::string visible(std::string text) {
-  std::ranges::replace_if(
-      text, [](char letter) { return letter < ' ' || letter > '~'; }, '?');
+  std::ranges::replace_if(text, [](char letter) { return letter < ' ' || letter > '~'; }, '?');
   return text;
 }
 
@@ -271,7 +270,7 @@ Result<admin::Json> ask_for_blocking(const ClusterStatusCommand& command) {
   if (!answer) {
     return fail(Error{answer.error().text});
   }
-  return Result<admin::Json>(tl::in_place, *std::move(answer));
+  return Result<admin::Json>(std::in_place, *std::move(answer));
 }
 
 std::string blocking_lines(const admin::Json& blocking) {

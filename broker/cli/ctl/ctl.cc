@@ -68,8 +68,7 @@ Result<void> complete_arguments(const CtlCommand& command, Arguments& arguments)
 // A proxy may decode a path, and then take a character of it for a separator.
 bool survives_in_path(std::string_view text) {
   return !text.empty() && text != "." && text != ".." && std::ranges::all_of(text, [](char letter) {
-    return letter > ' ' && letter <= '~' &&
-           std::string_view("/\\%?#;").find(letter) == std::string_view::npos;
+    return letter > ' ' && letter <= '~' && !std::string_view("/\\%?#;").contains(letter);
   });
 }
 

@@ -62,7 +62,7 @@ std::string_view fault_of_user(const ListedUser& user, ListOf kind) {
            "stand here";
   }
   if (!access::PasswordFile::valid_user_name(user.name) || printable(user.name) != user.name ||
-      !odd_character_in(user.name).empty() || user.name.find('"') != std::string_view::npos) {
+      !odd_character_in(user.name).empty() || user.name.contains('"')) {
     return "the name is empty, has over 256 bytes, or has a quote or a character that is invisible "
            "or not UTF-8";
   }
@@ -76,8 +76,8 @@ std::string_view fault_of_bare_name(std::string_view row) {
            "a heading such as user_id,password_hash,salt, "
            "or put a colon behind a name that is meant so";
   }
-  if (row.find_first_of(" $|") != std::string_view::npos ||
-      row.find("E+") != std::string_view::npos || row.find_first_of("<['") == 0 ||
+  if (row.find_first_of(" $|") != std::string_view::npos || row.contains("E+") ||
+      row.find_first_of("<['") == 0 ||
       row.find_first_not_of("-=+_.`{}()]") == std::string_view::npos || row.starts_with("sep=")) {
     return "this may be a heading, several columns or a rounded number; put # before a heading, or "
            "a colon behind a name that is meant so";
@@ -103,14 +103,13 @@ class ListReader {
       }
       ListedUser user = split_user_row(row);
       user.line = lines.number();
-      const bool is_bare = kind_ != ListOf::kSecrets && user.value.empty() &&
-                           row.find(':') == std::string_view::npos;
+      const bool is_bare = kind_ != ListOf::kSecrets && user.value.empty() && !row.contains(':');
       add(user, is_bare ? fault_of_bare_name(row) : "", line);
     }
   }
 
   void add_row(UserRow row) {
-    if (row.name.find("E+") != std::string::npos &&
+    if (row.name.contains("E+") &&
         row.name.find_first_not_of("0123456789.,E+") == std::string::npos) {
       row.fault = "the name is a number that a spreadsheet has rounded";
     }

@@ -178,8 +178,7 @@ bool looks_like_json(std::string_view text) {
     return text.empty() ? '\n' : std::exchange(text, text.substr(1)).front();
   };
   const char first = next(" \t\n");
-  return (first == '[' || first == '{') &&
-         std::string_view("\"'{}[]\n").find(next(" \t")) != std::string_view::npos;
+  return (first == '[' || first == '{') && std::string_view("\"'{}[]\n").contains(next(" \t"));
 }
 
 void read_json_rows(std::string_view text, const std::function<void(UserRow)>& take) {

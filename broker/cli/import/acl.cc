@@ -26,9 +26,7 @@ struct AclEntry {
   std::string topic;
 };
 
-bool has_text(std::string_view text, std::string_view part) {
-  return text.find(part) != std::string_view::npos;
-}
+bool has_text(std::string_view text, std::string_view part) { return text.contains(part); }
 
 bool has_placeholder(std::string_view text) { return has_text(text, "%c") || has_text(text, "%u"); }
 

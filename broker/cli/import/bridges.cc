@@ -67,12 +67,7 @@ std::vector<std::string> bridge_words(std::string_view text) {
 
 std::string unused_connector_name(std::string_view wanted, const Connectors& others) {
   std::string stem(wanted.substr(0, 44));
-  std::ranges::replace_if(
-      stem,
-      [](char one) {
-        return !outbound::is_valid_name({&one, 1});
-      },
-      '-');
+  std::ranges::replace_if(stem, [](char one) { return !outbound::is_valid_name({&one, 1}); }, '-');
   std::string name = stem;
   for (int number = 2; std::ranges::count(others, name, &connector::Definition::name) > 0;
        ++number) {
@@ -205,7 +200,7 @@ class BridgeTranslator {
 
   void remark(const Directive& line, std::string_view word) {
     for (const BridgeRemark& row : kBridgeRemarks) {
-      if (row.names.find(' ' + line.name + ' ') != std::string_view::npos) {
+      if (row.names.contains(' ' + line.name + ' ')) {
         return word == row.as_godwit ? note(NoteKind::kNotNeeded, line, "it changes nothing here")
                                      : note(row.kind, line, row.why);
       }

@@ -269,8 +269,7 @@ bool MosquittoConf::has_lines_of(std::size_t listener) const {
 }
 
 Result<std::string> MosquittoConf::locate(const Directive& directive) {
-  if (directive.value.size() > kImportPathBytesMax ||
-      directive.value.find('\0') != std::string::npos) {
+  if (directive.value.size() > kImportPathBytesMax || directive.value.contains('\0')) {
     return fail(Error{fmt::format("{} is no path", directive.name)});
   }
   std::string slashed = directive.value;
@@ -285,7 +284,7 @@ Result<std::string> MosquittoConf::locate(const Directive& directive) {
   }
   for (std::size_t i = 0; i < candidates.size(); ++i) {
     std::error_code error;
-    const std::string path = std::filesystem::canonical(candidates[i], error).string();
+    std::string path = std::filesystem::canonical(candidates[i], error).string();
     if (error == std::errc::no_such_file_or_directory || error == std::errc::not_a_directory) {
       continue;
     }

@@ -50,16 +50,15 @@ MosquittoFile kind_of_file(const std::string& file, const std::vector<ImportLine
     has_only_users = has_only_users && word == "user";
     if (word == "topic" || word == "pattern") {
       has_topics = true;
-    } else if (line.text.find(":$6$") != std::string_view::npos ||
-               line.text.find(":$7$") != std::string_view::npos ||
-               line.text.find(":$argon2id$") != std::string_view::npos) {
+    } else if (line.text.contains(":$6$") || line.text.contains(":$7$") ||
+               line.text.contains(":$argon2id$")) {
       has_hashes = true;
     } else if (word != "user" && find_mosquitto_option(word) != nullptr) {
       has_options = has_options || !rest.starts_with('=');  // A line with `=` would be TOML.
     }
   }
   const std::string name = in_lower_case(std::filesystem::path(file).filename().string());
-  if (has_topics || (has_only_users && name.find("acl") != std::string::npos)) {
+  if (has_topics || (has_only_users && name.contains("acl"))) {
     return MosquittoFile::kAcl;
   }
   if (has_options || has_only_users) {

@@ -13,14 +13,14 @@
 namespace godwit::cli {
 namespace {
 
-tl::unexpected<Error> cannot_listen(std::string_view why) { return fail(Error{std::string(why)}); }
+std::unexpected<Error> cannot_listen(std::string_view why) { return fail(Error{std::string(why)}); }
 
 // The listener's name has at most 48 characters, of which `mount-` and a number take some.
 constexpr std::size_t kImportedTenantStemBytesMax = 36;
 
 // Returns the rule for the mounts of tenants that this one breaks, or an empty text.
 std::string_view flaw_of_mount_point(const std::string& mount) {
-  if (mount.find('%') != std::string::npos) {
+  if (mount.contains('%')) {
     return "takes a % for the beginning of a placeholder";
   }
   return tenancy::flaw_of_mount(mount);

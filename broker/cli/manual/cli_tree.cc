@@ -12,7 +12,7 @@ namespace {
 std::vector<std::string> split_choices(std::string_view text) {
   const bool lower = !text.empty() && text[0] >= 'a' && text[0] <= 'z';
   std::vector<std::string> choices;
-  if (!lower && text.find('|') == std::string_view::npos) {
+  if (!lower && !text.contains('|')) {
     return choices;
   }
   while (!text.empty()) {

@@ -41,7 +41,7 @@ std::string zsh_escaped(std::string_view text) {
   for (const char letter : text) {
     if (letter == '\'') {
       result += "'\\'";
-    } else if (std::string_view("[]:\\").find(letter) != std::string_view::npos) {
+    } else if (std::string_view("[]:\\").contains(letter)) {
       result += '\\';
     }
     result += letter;

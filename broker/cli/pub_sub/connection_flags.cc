@@ -22,7 +22,7 @@ constexpr std::uint32_t kNeverExpires = std::numeric_limits<std::uint32_t>::max(
 // A password file holds at most the longest password and a line end.
 constexpr std::size_t kPasswordFileMax = access::kPasswordBytesMax + 2;
 
-tl::unexpected<Error> misuse(std::string text) { return fail(Error{std::move(text)}); }
+std::unexpected<Error> misuse(std::string text) { return fail(Error{std::move(text)}); }
 
 // Returns the first line of the file.
 Result<std::string> read_password(const std::string& path) {

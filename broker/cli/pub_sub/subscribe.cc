@@ -30,7 +30,7 @@ constexpr std::size_t kRemovalBytesMax = std::size_t{256} << 20U;
 constexpr Duration kRemovalWait = std::chrono::seconds(30);
 
 bool output_is_file() {
-  struct stat state {};
+  struct stat state{};
   return ::fstat(STDOUT_FILENO, &state) == 0 && S_ISREG(state.st_mode);
 }
 
@@ -68,6 +68,7 @@ class Subscriber final : public PubSubSession {
   bool ask() {
     if (!command_.unsubscribe.empty()) {
       std::vector<mqtt::TopicFilter> filters;
+      filters.reserve(command_.unsubscribe.size());
       for (const std::string& filter : command_.unsubscribe) {
         filters.push_back(mqtt::TopicFilter::from_checked(filter));
       }

@@ -20,7 +20,7 @@ constexpr Scheme kSchemes[] = {{"mqtt", false, false, 1883},
                                {"ws", false, true, 80},
                                {"wss", true, true, 443}};
 
-tl::unexpected<Error> refuse_url(std::string_view what) {
+std::unexpected<Error> refuse_url(std::string_view what) {
   return fail(Error{fmt::format(
       "the URL {}; write mqtt://user@host:1883/topic, mqtts://…, ws://host:80/path or wss://…",
       what)});

@@ -18,7 +18,7 @@
 namespace godwit::cli {
 namespace {
 
-tl::unexpected<Problems> refuse_user(std::string text) {
+std::unexpected<Problems> refuse_user(std::string text) {
   return fail(Problems{Error{std::move(text)}});
 }
 

@@ -154,6 +154,7 @@ TlsContexts load_listeners(const Config& config, const net::TlsTicketKey& ticket
                            PemReader& reader, Problems& problems) {
   TlsContexts contexts;
   std::vector<net::TlsCertificate> by_server_name;
+  by_server_name.reserve(config.tls.certificates.size());
   for (const TlsCertificateConfig& certificate : config.tls.certificates) {
     by_server_name.push_back(reader.read(certificate));
   }

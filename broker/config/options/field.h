@@ -126,9 +126,6 @@ consteval OptionField make() {
 }  // namespace option_field
 }  // namespace godwit::config
 
-#define OPTION_FIELD(expression)                                           \
-  ::godwit::config::option_field::make <                                   \
-      [](auto& config, [[maybe_unused]] ::std::size_t instance) -> auto& { \
-    return expression;                                                     \
-  }                                                                        \
-  > ()
+#define OPTION_FIELD(expression)        \
+  ::godwit::config::option_field::make< \
+      [](auto& config, [[maybe_unused]] ::std::size_t instance) -> auto& { return expression; }>()

@@ -23,7 +23,7 @@ struct FirstUser {
     if (text.empty()) {
       return {};
     }
-    if (text.find(':') == std::string_view::npos) {
+    if (!text.contains(':')) {
       return "must be NAME:PASSWORD, with a colon between them";
     }
     if (std::ranges::any_of(text, [](unsigned char c) { return c < ' ' || c == '\x7f'; })) {

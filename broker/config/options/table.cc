@@ -255,7 +255,7 @@ std::string value_text(const Option& option, const OptionValue& value) {
     return fmt::format("{}", number);
   }
   const std::string text = bytes_text(number);
-  return text.find(' ') == std::string::npos ? text : fmt::format("\"{}\"", text);
+  return !text.contains(' ') ? text : fmt::format("\"{}\"", text);
 }
 
 OptionValue default_value(const Option& option) {

@@ -64,7 +64,7 @@ void read_variable(std::string_view name, std::string_view value, EnvironmentSet
   // script, would take effect unpredictably.
   const bool upper = std::ranges::none_of(name, is_lower);
   if (!upper || find_option(found->option) == nullptr) {
-    if (name.find("__") == std::string_view::npos) {
+    if (!name.contains("__")) {
       settings.ignored.push_back(unknown_variable_text(name));
     } else {
       problems.push_back(Error{unknown_variable_text(name)});

@@ -34,7 +34,7 @@ struct LineKinds {
       ++ours;
     } else if (word == "topic" || word == "pattern" || word == "user") {
       ++acl;
-    } else if (!rest.empty() && kMosquittoOptions.find(' ' + word + ' ') != std::string::npos) {
+    } else if (!rest.empty() && kMosquittoOptions.contains(' ' + word + ' ')) {
       ++options;
     }
   }

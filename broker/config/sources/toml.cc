@@ -57,7 +57,7 @@ std::size_t line_of_deep_key(std::string_view text) {
       at = std::min(text.find('\n', at), text.size());
     } else if (c == '.') {
       ++dots;
-    } else if (kBetweenDots.find(c) == std::string_view::npos) {
+    } else if (!kBetweenDots.contains(c)) {
       dots = 0;
     }
     if (dots >= kKeyLevelsMax) {

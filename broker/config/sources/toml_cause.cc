@@ -26,7 +26,7 @@ std::string cause_in_quoted_value(std::string_view value) {
   if (closing == std::string_view::npos) {
     return "the closing quote is missing";
   }
-  if (value.front() == '"' && value.substr(0, closing).find('\\') != std::string_view::npos) {
+  if (value.front() == '"' && value.substr(0, closing).contains('\\')) {
     return "a backslash in double quotes begins an escape; write it twice, or use single quotes";
   }
   const std::string_view behind = without_blanks(value.substr(closing + 1));
@@ -38,7 +38,7 @@ std::string cause_in_quoted_value(std::string_view value) {
 
 std::string cause_in_bare_value(std::string_view name, std::string_view value) {
   if (value.find_first_of(';') != std::string_view::npos || value.ends_with(',') ||
-      value.find(" //") != std::string_view::npos) {
+      value.contains(" //")) {
     return "only a comment may follow the value, and a comment begins with #";
   }
   const Option* option = option_with_key(name);

@@ -86,7 +86,7 @@ Result<OptionValue> to_number(const Option& option, const RawValue& value) {
     number = parse_integer(raw->text);
   }
   if (const std::string* text = raw_text(value); text != nullptr && !number.has_value()) {
-    if (text->find("\u00A0") != std::string::npos) {
+    if (text->contains("\u00A0")) {
       return fail(Error{"must be a number without a non-breaking space in it"});
     }
     if (option.type != OptionType::kBytes && parse_integer(*text).has_value()) {
@@ -111,7 +111,7 @@ Result<OptionValue> to_number(const Option& option, const RawValue& value) {
 Result<OptionValue> to_choice(const Option& option, std::string_view text) {
   const std::size_t at = in_lower_case(fmt::format(" {} ", option.choices))
                              .find(in_lower_case(fmt::format(" {} ", text)));
-  if (at == std::string::npos || text.find(' ') != std::string_view::npos) {
+  if (at == std::string::npos || text.contains(' ')) {
     return fail(Error{fmt::format("must be one of {}", bounds_text(option))});
   }
   return std::string(option.choices.substr(at, text.size()));
@@ -122,7 +122,7 @@ Result<OptionValue> to_text(const Option& option, const Setting& setting) {
   if (text == nullptr) {
     return fail(Error{"must be text in quotes"});
   }
-  if (text->find('\0') != std::string::npos) {
+  if (text->contains('\0')) {
     return fail(Error{"must not contain U+0000"});  // A system call would cut the text there.
   }
   if (option.type == OptionType::kChoice) {

@@ -59,7 +59,7 @@ std::string escaped(std::string_view text, std::string_view special) {
   std::string result;
   for (const char one : text) {
     const bool is_line_end = one == '\n' || one == '\r';
-    if (is_line_end || special.find(one) != std::string_view::npos) {
+    if (is_line_end || special.contains(one)) {
       result += '\\';
     }
     result += !is_line_end ? one : one == '\n' ? 'n' : 'r';
@@ -70,7 +70,7 @@ std::string escaped(std::string_view text, std::string_view special) {
 void line_tag(sqlite3_context* context, int /*count*/, sqlite3_value** arguments) {
   const std::string_view text = text_in(*arguments).value_or("");
   // The versions of InfluxDB disagree about a backslash, which could undo an escape.
-  if (text.empty() || text.find('\\') != std::string_view::npos) {
+  if (text.empty() || text.contains('\\')) {
     return sqlite3_result_error(context, "a tag must not be empty, or have a backslash", -1);
   }
   give_text(context, escaped(text, " ,="));
@@ -90,14 +90,14 @@ std::size_t conversion_in(std::string_view form) {
   const std::size_t letter = has_precision ? form.find_first_not_of(kDigits, point + 1) : point;
   const bool fits = letter < form.size() && point - width <= kDigitsMax &&
                     letter - point <= kDigitsMax + 1 &&
-                    std::string_view("diuxXofeEgGs%").find(form[letter]) != std::string_view::npos;
+                    std::string_view("diuxXofeEgGs%").contains(form[letter]);
   return fits ? letter + 1 : 0;
 }
 
 void append_converted(sqlite3_str* text, std::string conversion, sqlite3_value* value) {
   if (conversion.back() == 's') {
     sqlite3_str_appendf(text, conversion.c_str(), sqlite3_value_text(value));
-  } else if (std::string_view("feEgG").find(conversion.back()) != std::string_view::npos) {
+  } else if (std::string_view("feEgG").contains(conversion.back())) {
     sqlite3_str_appendf(text, conversion.c_str(), sqlite3_value_double(value));
   } else {
     conversion.insert(conversion.size() - 1, "ll");
@@ -145,7 +145,7 @@ std::string objection_to(int action, std::string_view first, std::string_view se
                  ? ""
                  : fmt::format("it may not read `{}`", first);
     case SQLITE_FUNCTION:
-      return kAllowedFunctions.find(' ' + in_lower_case(second) + ' ') != std::string_view::npos
+      return kAllowedFunctions.contains(' ' + in_lower_case(second) + ' ')
                  ? ""
                  : fmt::format("it may not call `{}`", second);
     case SQLITE_RECURSIVE:

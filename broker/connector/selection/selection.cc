@@ -90,9 +90,9 @@ class Statement final : public connector::Selection {
     }
     const Compiled second(compiled(rest, nullptr), &sqlite3_finalize);
     sqlite3_stmt* first = statement_.get();
-    if (second != nullptr || sqlite3_errcode(database_.get()) != SQLITE_OK ||
-        text.find('\0') != std::string::npos || sqlite3_stmt_readonly(first) == 0 ||
-        sqlite3_stmt_isexplain(first) != 0 || sqlite3_bind_parameter_count(first) > 0) {
+    if (second != nullptr || sqlite3_errcode(database_.get()) != SQLITE_OK || text.contains('\0') ||
+        sqlite3_stmt_readonly(first) == 0 || sqlite3_stmt_isexplain(first) != 0 ||
+        sqlite3_bind_parameter_count(first) > 0) {
       return fail(Error{"it must be one SELECT, without parameters"});
     }
     for (int column = 0; column < sqlite3_column_count(first); ++column) {

@@ -22,8 +22,7 @@ std::string valid_start_of(std::string_view text, std::size_t bytes_max) {
 std::string presentable(std::string_view text) {
   constexpr std::size_t kBytesMax = 500;
   std::string line = valid_start_of(text, kBytesMax);
-  std::ranges::replace_if(
-      line, [](unsigned char one) { return one < ' '; }, ' ');
+  std::ranges::replace_if(line, [](unsigned char one) { return one < ' '; }, ' ');
   return line;
 }
 

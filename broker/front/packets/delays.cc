@@ -132,9 +132,8 @@ std::uint64_t Delays::send(const mqtt::Publish& publish, const std::string& reco
                         {ShardWaiter::Kind::kPublish, number}, from);
   const std::uint64_t bytes = records::kDelayedListedBytes + record.size();
   under_way_.add({1, bytes});
-  needs_.pending_acks.then([this, bytes] {
-    under_way_ = {under_way_.messages - 1, under_way_.bytes - bytes};
-  });
+  needs_.pending_acks.then(
+      [this, bytes] { under_way_ = {under_way_.messages - 1, under_way_.bytes - bytes}; });
   return number;
 }
 

@@ -41,8 +41,7 @@ class GroupLeaves {
     const bool has_hops = settings_.shards.is_clustered
                               ? settings_.shards.has_versions
                               : settings_.thread_count > 1 || slot.is_durable();
-    return has_hops && slot.session.shares.subscribed() > 0 &&
-           as_text(frame.body).find('$') != std::string_view::npos;
+    return has_hops && slot.session.shares.subscribed() > 0 && as_text(frame.body).contains('$');
   }
 
   const FrontSettings& settings_;

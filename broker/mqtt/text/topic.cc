@@ -187,7 +187,7 @@ bool matches(TopicFilter filter, TopicName name) {
     return false;
   }
   // MQTT-4.7.2-1
-  if (name.begins_with_dollar() && kWildcards.find(pattern[0]) != std::string_view::npos) {
+  if (name.begins_with_dollar() && kWildcards.contains(pattern[0])) {
     return false;
   }
   TopicLevels wanted = filter.levels();

@@ -26,7 +26,7 @@ struct FreeAddresses {
 };
 using Addresses = std::unique_ptr<addrinfo, FreeAddresses>;
 
-tl::unexpected<Error> refuse(const ServerAddress& server, std::string_view why) {
+std::unexpected<Error> refuse(const ServerAddress& server, std::string_view why) {
   const std::string from = server.from.empty() ? "" : " from " + server.from;
   return fail(Error{"cannot connect to " + address_text(server) + from + ": " + std::string(why)});
 }
@@ -139,7 +139,7 @@ int try_address(const addrinfo& address, const addrinfo* local, const Patience& 
 
 std::string address_text(const ServerAddress& server) {
   const std::string port = ':' + std::to_string(server.port);
-  const bool is_ipv6 = server.host.find(':') != std::string::npos;
+  const bool is_ipv6 = server.host.contains(':');
   return is_ipv6 ? '[' + server.host + ']' + port : server.host + port;
 }
 

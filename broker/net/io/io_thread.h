@@ -153,7 +153,7 @@ class IoThread final : public AuthenticationReply {
   bool hear_shards(front::Turn& turn);
   void post_mail();
   template <class Part>
-  void post_part(std::size_t to, Part front::MailBatch::*part);
+  void post_part(std::size_t to, Part front::MailBatch::* part);
   void end_if_drained(Instant now);
 
   void carry_out(front::CloseConnection& effect, front::Turn& turn);

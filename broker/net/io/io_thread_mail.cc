@@ -72,7 +72,7 @@ void IoThread::post_mail() {
 }
 
 template <class Part>
-void IoThread::post_part(std::size_t to, Part front::MailBatch::*part) {
+void IoThread::post_part(std::size_t to, Part front::MailBatch::* part) {
   Part& waiting = needs_.front.outgoing()[to].*part;
   if (waiting.empty()) {
     return;

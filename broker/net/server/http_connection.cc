@@ -11,9 +11,6 @@
 
 #include "broker/net/accept/acceptor.h"
 
-// g++ 12 gives this warning falsely for Asio's coroutine frames when it inlines their allocation.
-#pragma GCC diagnostic ignored "-Wmismatched-new-delete"
-
 namespace godwit::net {
 
 namespace {

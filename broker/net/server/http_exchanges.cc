@@ -11,9 +11,6 @@
 #include "broker/http/body.h"
 #include "broker/http/parts.h"
 
-// g++ 12 gives this warning falsely for Asio's coroutine frames when it inlines their allocation.
-#pragma GCC diagnostic ignored "-Wmismatched-new-delete"
-
 namespace godwit::net {
 
 namespace {

@@ -19,9 +19,6 @@
 #include "broker/net/server/http_exchanges.h"
 #include "broker/net/sockets/local_path.h"
 
-// g++ 12 gives this warning falsely for Asio's coroutine frames when it inlines their allocation.
-#pragma GCC diagnostic ignored "-Wmismatched-new-delete"
-
 namespace godwit::net {
 namespace {
 

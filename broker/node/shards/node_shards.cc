@@ -313,7 +313,7 @@ std::size_t NodeShards::retained_bytes(std::size_t cache_bytes) {
     }
   }
   // The fronts also get those of the shards without a replica here, which have about as many.
-  const auto of_all = [&](std::size_t RetainedSize::*field) {
+  const auto of_all = [&](std::size_t RetainedSize::* field) {
     std::size_t sum = 0;
     std::ranges::for_each(retained_sizes_, [&](const RetainedSize& size) { sum += size.*field; });
     return sum * store_.shard_count() / std::max<std::size_t>(held.size(), 1);

@@ -26,7 +26,7 @@ constexpr std::uint32_t kLooksPerStats = 10;
 static_assert(rocks::kFirstFormat == membership::kFirstLevel &&
               rocks::kNewestFormat == membership::kNewestLevel);
 
-tl::unexpected<Problems> refuse_store(std::string text) {
+std::unexpected<Problems> refuse_store(std::string text) {
   return fail(Problems{Error{std::move(text)}});
 }
 

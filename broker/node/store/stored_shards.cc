@@ -17,7 +17,7 @@ constexpr std::uint64_t kFormat = 1;
 
 Bytes count_key() { return {std::byte{'N'}}; }
 
-tl::unexpected<StorageError> damaged(std::string text) {
+std::unexpected<StorageError> damaged(std::string text) {
   return fail(StorageError{storage::ErrorKind::kDamaged, std::move(text)});
 }
 

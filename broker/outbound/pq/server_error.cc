@@ -76,17 +76,14 @@ outbound::Fault connect_fault(std::string_view text) {
                                                 "sslmode",  "support SSL", "authentication failed"};
   std::string all;
   for (const std::string_view line : split(text, '\n')) {
-    if (!line.starts_with("LOCATION:") && !line.starts_with('\t') &&
-        all.find(line) == std::string::npos) {
+    if (!line.starts_with("LOCATION:") && !line.starts_with('\t') && !all.contains(line)) {
       all.append(all.empty() ? "" : "; ").append(line);
     }
   }
-  const bool lacks_trust = all.find("support SSL") != std::string::npos ||
-                           all.find("verify failed") != std::string::npos;
+  const bool lacks_trust = all.contains("support SSL") || all.contains("verify failed");
   return {excerpt(all) + (lacks_trust ? "; check ca_file and the ?sslmode= of the url" : ""),
-          std::ranges::any_of(kLastingMarks, [&](std::string_view mark) {
-            return all.find(mark) != std::string::npos;
-          })};
+          std::ranges::any_of(kLastingMarks,
+                              [&](std::string_view mark) { return all.contains(mark); })};
 }
 
 }  // namespace godwit::pq

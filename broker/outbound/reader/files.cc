@@ -41,7 +41,7 @@ void check(outbound::Tls& tls, Flaws& flaws) {
     const auto is_about = [&](const std::string& file) {
       return error.text.starts_with(file + ':');
     };
-    if (is_about(tls.files.key) && tls.key.find("ENCRYPTED") != std::string::npos) {
+    if (is_about(tls.files.key) && tls.key.contains("ENCRYPTED")) {
       flaws.push_back(
           {tls.files.key_option,
            tls.files.key + ": the key is encrypted; `openssl pkey` writes it without a password"});

@@ -55,7 +55,7 @@ std::string doubt_about_text(const std::string& text) {
   if (text.empty()) {
     return "is empty";
   }
-  if (text.find('\n') != std::string::npos) {
+  if (text.contains('\n')) {
     return "has several lines, and the secret is all of them with their line ends";
   }
   if (without_blanks(text) != text) {

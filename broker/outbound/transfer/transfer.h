@@ -14,7 +14,7 @@
 #include "broker/outbound/fault.h"
 #include "broker/outbound/url.h"
 
-struct curl_slist;
+struct curl_slist;  // NOLINT(readability-identifier-naming): its library spells it so.
 
 namespace godwit::transfer {
 

@@ -56,6 +56,7 @@ Cutoffs CutoffTable::of(NodeId node) const {
 
 std::vector<NodeId> CutoffTable::nodes() const {
   std::vector<NodeId> all;
+  all.reserve(nodes_.size());
   for (const auto& [node, its] : nodes_) {
     all.push_back(node);
   }

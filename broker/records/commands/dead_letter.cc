@@ -24,8 +24,7 @@ std::optional<std::string> dead_letter_of(const MessageRecord& message, std::str
 
 bool is_made_as_letter(const MessageRecord& message) {
   return message.publisher == 0 &&
-         as_text(message.properties.raw()).find(mqtt::kDeadSessionProperty) !=
-             std::string_view::npos;
+         as_text(message.properties.raw()).contains(mqtt::kDeadSessionProperty);
 }
 
 }  // namespace godwit::records

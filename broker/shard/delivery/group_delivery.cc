@@ -76,7 +76,7 @@ bool SessionDelivery::is_unwanted(const DurableSession& session, const QueueRow&
 std::optional<QueueRow> SessionDelivery::take_oldest(DurableSession& group) {
   if (!group.window.empty()) {
     const Place entry = group.window.begin();
-    const QueueRow row{.sequence = entry->sequence, .message = entry->row.message};
+    QueueRow row{.sequence = entry->sequence, .message = entry->row.message};
     bodies_.hold(row.message.body);
     sessions_.touch(group);
     release_message(group, *entry);

@@ -199,7 +199,7 @@ bool Directory::queues_below(std::string_view prefix) const {
   const auto brings_such = [&](const session::SubscriptionFacts& one) {
     return mqtt::TopicFilter::from_checked(one.filter).pattern().starts_with(prefix);
   };
-  if (shown_->queue.empty() && shown_->window.size() == 0) {
+  if (shown_->queue.empty() && shown_->window.empty()) {
     return false;
   }
   const bool is_group = is_of_group(shown_->row.client_id);

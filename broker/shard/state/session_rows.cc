@@ -119,9 +119,9 @@ DurableSession* Sessions::owner_of(ByteView key) {
 
 void Sessions::load_their_rows() {
   const auto read = [&](Table table, const Bytes& prefix, auto decode, auto take) {
-    reader_.read_all(table, prefix, decode, [&](ByteView key, auto row) {
+    reader_.read_all(table, prefix, decode, [&](ByteView key, auto&& row) {
       if (DurableSession* session = owner_of(key)) {
-        take(*session, key, std::move(row));
+        take(*session, key, std::forward<decltype(row)>(row));
       }
     });
   };

@@ -151,6 +151,7 @@ std::vector<DurableSession*> Sessions::match_groups(TenantId tenant, mqtt::Topic
   matches_.clear();
   group_index_.match(tenant, topic, matches_);
   std::vector<DurableSession*> groups;
+  groups.reserve(matches_.size());
   for (const routing::Match& match : matches_) {
     groups.push_back(by_slot_[match.subscriber.value()]);
   }

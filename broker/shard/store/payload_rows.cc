@@ -40,7 +40,7 @@ bool says_whole(ByteView key, ByteView value) {
   return head && head->size() == 1 && head->front() == std::byte{1};
 }
 
-tl::unexpected<Error> lost_row(ByteView key) {
+std::unexpected<Error> lost_row(ByteView key) {
   return fail(
       Error{fmt::format("the row {} of a large payload is missing or damaged", to_hex(key))});
 }

@@ -13,6 +13,7 @@ BackupIntake::BackupIntake(storage::Store& rows, storage::MarkerStore& markers,
                            const BackupHeader& header)
     : rows_(rows), markers_(markers), header_(header), content_(header.shard_count) {
   std::vector<replica::NewReplica> replicas;
+  replicas.reserve(header.shard_count);
   for (std::uint16_t number = 0; number < header.shard_count; ++number) {
     replicas.push_back(
         {group_of(ShardId(number)), raft::ReplicaId(1), membership::first_configuration(1)});

@@ -19,8 +19,7 @@ class BusyShards {
   void add() { due_.push_back(kBusy); }
   void wake(ShardId shard) { due_[shard.value()] = kBusy; }
   void wake_due(Instant now) {
-    std::ranges::replace_if(
-        due_, [&](Instant due) { return due <= now; }, kBusy);
+    std::ranges::replace_if(due_, [&](Instant due) { return due <= now; }, kBusy);
   }
   void rest(ShardId shard, Instant until) { due_[shard.value()] = until; }
 

@@ -91,7 +91,7 @@ class Leases {
   [[nodiscard]] const records::LeaseState& state(ShardId shard) { return held(shard).lease; }
   // Sets one of the fields that no leader grants.
   template <class Value>
-  void change(ShardId shard, Value records::LeaseState::*field, Value value) {
+  void change(ShardId shard, Value records::LeaseState::* field, Value value) {
     if (Held& its = held(shard); std::exchange(its.lease.*field, value) != value) {
       its.is_news = has_news_ = true;
     }

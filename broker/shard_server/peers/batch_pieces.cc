@@ -76,7 +76,7 @@ class Cutter {
         bytes_(shard_server::weight_of(piece)) {}
 
   template <class Item>
-  void add(std::vector<Item> PeerBatch::*list, std::vector<Item> items) {
+  void add(std::vector<Item> PeerBatch::* list, std::vector<Item> items) {
     for (Item& item : items) {
       const std::size_t bytes = weight_of(item);
       if (bytes > 0 && bytes_ > 0 && bytes_ + bytes > bytes_max_) {

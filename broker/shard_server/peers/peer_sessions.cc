@@ -35,6 +35,7 @@ Instant patience_of(const PeerBatch& draft, Instant soon) {
 
 std::vector<NodeId> PeerSessions::partners() const {
   std::vector<NodeId> nodes;
+  nodes.reserve(partners_.size());
   for (const auto& [node, partner] : partners_) {
     nodes.push_back(node);
   }

@@ -105,9 +105,8 @@ Result<void, shard::ApplyError> replace_front_copy(FrontCopy before, shard::Shar
     // No front sees the gap, because the table takes all changes of a turn at once.
     answers.tell_every(thread_count, records::RoutesSwept{shard.id(), UINT32_MAX});
   }
-  for_each_route_of(shard, [&](const RouteTold& one) {
-    --before.routes[{one.tenant, one.filter}];
-  });
+  for_each_route_of(shard,
+                    [&](const RouteTold& one) { --before.routes[{one.tenant, one.filter}]; });
   auto read = shard.for_each_retained([&](records::ShardTime time, ByteView record) {
     BigEndianReader reader(record);
     if (const auto message = records::take_record(reader)) {

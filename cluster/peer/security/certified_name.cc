@@ -7,8 +7,7 @@ namespace godwit::peer {
 namespace {
 
 bool is_ip_address(std::string_view host) {
-  return host.find(':') != std::string_view::npos ||
-         host.find_first_not_of("0123456789.") == std::string_view::npos;
+  return host.contains(':') || host.find_first_not_of("0123456789.") == std::string_view::npos;
 }
 
 std::string canonical_dns_name(std::string_view name) {

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <span>
 #include <vector>
 
@@ -26,9 +27,11 @@ template <class Value, class ValueOf>
   for (std::size_t place = 0; place < voters.size(); ++place) {
     values[place] = value_of(voters[place].replica);
   }
-  const auto end = values.begin() + static_cast<std::ptrdiff_t>(voters.size());
-  std::sort(values.begin(), end, [](const Value& a, const Value& b) { return a > b; });
-  return values[majority_of(voters.size()) - 1];
+  const std::size_t least = majority_of(voters.size()) - 1;
+  const std::span given(values.data(), voters.size());
+  std::ranges::nth_element(given, given.begin() + static_cast<std::ptrdiff_t>(least),
+                           std::greater());
+  return given[least];
 }
 
 // Returns the greatest value that a majority of each half has reached (thesis, section 4.3).

@@ -37,6 +37,7 @@ std::vector<ReadToken> Rounds::take_confirmed_reads() {
 
 std::vector<ReadToken> Rounds::take_all_reads() {
   std::vector<ReadToken> taken;
+  taken.reserve(reads_.size());
   for (const Read& read : reads_) {
     taken.push_back(read.token);
   }

@@ -180,6 +180,7 @@ std::string loss_of(const Recovery& recovery) {
 void mark_amnesiac(storage::MarkerStore& markers, std::uint32_t groups) {
   const Bytes amnesiac = encode_marker({.hard_state = {.amnesiac = true}});
   std::vector<storage::Marker> all;
+  all.reserve(groups);
   for (std::uint32_t group = 0; group < groups; ++group) {
     all.push_back({group, amnesiac});
   }

@@ -83,7 +83,7 @@ std::optional<raft::HardState> read_hard_state(BigEndianReader& reader) {
   return flags > 1 ? std::nullopt : std::optional(state);
 }
 
-tl::unexpected<StorageError> damaged(ByteView key, std::string_view what) {
+std::unexpected<StorageError> damaged(ByteView key, std::string_view what) {
   return fail(StorageError{ErrorKind::kDamaged, fmt::format("the row {} {}", to_hex(key), what)});
 }
 

@@ -20,7 +20,7 @@ bool is_ours(const std::string& family) {
          std::find(kTableNames.begin(), kTableNames.end(), family) != kTableNames.end();
 }
 
-bool tells_of_loss(const std::string& line) { return line.find("dropping ") != std::string::npos; }
+bool tells_of_loss(const std::string& line) { return line.contains("dropping "); }
 
 // RocksDB's status seldom names the file, but the lines that it logged before do.
 Error open_error(const std::string& path, const rocksdb::Status& status,

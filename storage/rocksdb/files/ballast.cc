@@ -13,7 +13,7 @@ namespace godwit::storage::rocks {
 namespace {
 
 bool is_there(const std::string& path, std::uint64_t bytes) {
-  struct stat state {};
+  struct stat state{};
   return ::stat(path.c_str(), &state) == 0 && static_cast<std::uint64_t>(state.st_size) >= bytes;
 }
 

@@ -9,7 +9,7 @@
 namespace godwit::storage::rocks {
 
 Result<FreeSpace> Space::measure() const {
-  struct statvfs state {};
+  struct statvfs state{};
   if (::statvfs(path_.c_str(), &state) != 0) {
     return fail(os::system_error(path_, "cannot ask for the free space"));
   }

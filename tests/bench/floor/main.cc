@@ -3,6 +3,7 @@
 #include <signal.h>
 #include <sys/resource.h>
 
+#include <charconv>
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
@@ -14,7 +15,10 @@
 
 int main(int argc, char** argv) {
   using godwit::bench::Relay;
-  const int port = argc >= 2 ? std::atoi(argv[1]) : 0;
+  int port = 0;
+  if (argc >= 2) {
+    std::from_chars(argv[1], argv[1] + std::strlen(argv[1]), port);
+  }
   const bool each = argc == 3 && std::strcmp(argv[2], "each") == 0;
   const bool turn = argc == 2 || (argc >= 3 && argc <= 4 && std::strcmp(argv[2], "turn") == 0);
   const bool copies = argc == 4 && std::strcmp(argv[2], "copies") == 0;

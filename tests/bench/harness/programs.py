@@ -32,7 +32,7 @@ def compile_own(name: str) -> pathlib.Path:
         raise Missing(f"{name} is not built and there is no g++")
     OWN_BUILD.mkdir(parents=True, exist_ok=True)
     print(f"building {name} with g++ -O2", flush=True)
-    command = ["g++", "-O2", "-std=c++20", f"-I{TOP}", "-o", str(program), *map(str, sources),
+    command = ["g++", "-O2", "-std=c++23", f"-I{TOP}", "-o", str(program), *map(str, sources),
                *OWN_OPTIONS[name]]
     subprocess.run(command, check=True)
     return program

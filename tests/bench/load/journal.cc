@@ -13,7 +13,7 @@ namespace godwit::bench {
 namespace {
 
 std::size_t whole_records(int file) {
-  struct stat status {};
+  struct stat status{};
   return ::fstat(file, &status) == 0 ? static_cast<std::size_t>(status.st_size) / sizeof(Record)
                                      : 0;
 }

@@ -141,7 +141,7 @@ bool WebSocketLayer::check_answer(std::string_view answer) {
     return fail("WebSocket: answered " + std::string(status));
   }
   if (lower(field_of(answer, "upgrade").value_or("")) != "websocket" ||
-      lower(field_of(answer, "connection").value_or("")).find("upgrade") == std::string::npos) {
+      !lower(field_of(answer, "connection").value_or("")).contains("upgrade")) {
     return fail("WebSocket: the answer does not upgrade");
   }
   if (field_of(answer, "sec-websocket-accept") != websocket_accept(key_)) {

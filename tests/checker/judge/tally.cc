@@ -76,7 +76,7 @@ void Tally::see_delivery(const Event& event, const Bench& bench, Part& part) {
 
 std::vector<std::string> Tally::weaknesses(const Facts& facts) const {
   std::vector<std::string> found;
-  const auto sum = [this](std::uint64_t Part::*of) {
+  const auto sum = [this](std::uint64_t Part::* of) {
     std::uint64_t all = 0;
     for (const Part& part : parts_) {
       all += part.*of;

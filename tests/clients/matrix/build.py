@@ -24,7 +24,7 @@ FUSESOURCE_JARS = ":".join(
     f"{JARS}/{name}.jar"
     for name in ("mqtt-client", "hawtbuf", "hawtdispatch", "hawtdispatch-transport")
 )
-CXX = ["g++", "-std=c++20", "-O1", "-Wall", "-Wextra", "-Werror", "-pthread"]
+CXX = ["g++", "-std=c++23", "-O1", "-Wall", "-Wextra", "-Werror", "-pthread"]
 GO_SOURCES = "/usr/share/gocode"
 NODE_FILES = ("package.json", "package-lock.json", ".npmrc")
 

@@ -1,5 +1,5 @@
 # This project takes Godwit in each of the ways of docs/operations/cmake.md.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(consumer LANGUAGES CXX)
 enable_testing()
 

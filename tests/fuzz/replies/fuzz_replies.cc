@@ -33,7 +33,7 @@ void expect_publishable(mqtt::PropertiesView properties) {
 
 void expect_presentable(std::string_view text) {
   const std::string line = connector::presentable(text);
-  CHECK(!mqtt::find_invalid_utf8(line) && line.find('\n') == std::string::npos);
+  CHECK(!mqtt::find_invalid_utf8(line) && !line.contains('\n'));
 }
 
 void read_as_rabbitmq(ByteView input) {

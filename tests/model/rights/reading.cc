@@ -194,8 +194,7 @@ Topics Standing::meanings(const Line& line) const {
       }
       const std::string value = value_of(level, line, *this);
       const bool is_wild = value.empty() || value.find_first_of("+#") != std::string::npos;
-      const bool is_unfit =
-          is_wild || value.find('/') != std::string::npos || (filter.empty() && value[0] == '$');
+      const bool is_unfit = is_wild || value.contains('/') || (filter.empty() && value[0] == '$');
       if (is_unfit && line.allow) {
         return {};
       }

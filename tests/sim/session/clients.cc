@@ -141,11 +141,11 @@ std::string Client::record_of(const Message& message) const {
 void Client::send_qos1(ShardServer& server, Message message) {
   const std::string record = record_of(message);
   const auto waiting = std::make_shared<Waiting>(Waiting{std::move(message)});
-  const auto publish_to = [&](ShardId shard, std::string copy) {
+  const auto publish_to = [&](ShardId shard, const std::string& bytes) {
     const Token token(++tokens_);
     ++waiting->shards;
     published_[token] = waiting;
-    mail_publish(server, {thread_, shard, token, std::move(copy)});
+    mail_publish(server, {thread_, shard, token, bytes});
   };
   if (!waiting->message.payload.empty()) {
     for (const ShardId shard : around_.routes.shards_of(waiting->message.topic)) {

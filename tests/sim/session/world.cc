@@ -81,7 +81,7 @@ class World final : public Clock {
       disk_.unreadable_row = below(200);
     }
     begin_life();
-    if (node_->problem().find(kUnreadable) != std::string::npos) {
+    if (node_->problem().contains(kUnreadable)) {
       begin_life();  // The disk can read again.
     }
     if (!node_->problem().empty()) {

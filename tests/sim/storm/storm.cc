@@ -117,9 +117,10 @@ class Storm {
     testkit::TestClient& publisher = cluster_.node(0)->open();
     publisher.push_connect("publisher", testkit::persistent_v5());
     pass(seconds(1));
-    for (std::uint16_t number = 0; number < plan_.messages; ++number) {
+    for (std::size_t number = 0; number < plan_.messages; ++number) {
       publisher.push(testkit::make_publish(kStormTopic, std::to_string(number),
-                                           mqtt::Qos::kAtLeastOnce, number + 1));
+                                           mqtt::Qos::kAtLeastOnce,
+                                           static_cast<std::uint16_t>(number + 1)));
     }
     until([&] { return publisher.packets.size() > plan_.messages; }, "a publish has no answer");
     Bytes raw;

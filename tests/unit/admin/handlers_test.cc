@@ -53,7 +53,7 @@ TEST_F(HandlersTest, is_not_ready_while_replicas_are_copied) {
 
 TEST_F(HandlersTest, metrics_say_whether_it_is_ready_and_why_not) {
   const auto has = [&](const std::string& line) {
-    return get("/metrics").body.find('\n' + line + '\n') != std::string::npos;
+    return get("/metrics").body.contains('\n' + line + '\n');
   };
   EXPECT_TRUE(has("godwit_ready 1"));
   for (const NotReady& now : kNotReady) {

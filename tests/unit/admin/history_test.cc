@@ -26,7 +26,7 @@ std::vector<HistorySample> steady_steps(std::uint64_t uptime_seconds, Instant st
 using StepValues = std::vector<std::uint64_t>;
 
 StepValues step_values(const std::vector<HistorySample>& steps,
-                       std::uint64_t HistorySample::*field) {
+                       std::uint64_t HistorySample::* field) {
   StepValues values;
   values.reserve(steps.size());
   for (const HistorySample& step : steps) {

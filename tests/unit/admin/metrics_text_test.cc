@@ -21,7 +21,7 @@ std::string text_of(const std::vector<const MetricSheet*>& sheets) {
 }
 
 bool has_line(const std::string& text, const std::string& line) {
-  return ('\n' + text).find('\n' + line + '\n') != std::string::npos;
+  return ('\n' + text).contains('\n' + line + '\n');
 }
 
 TEST(MetricsText, writes_help_type_and_value) {

@@ -20,20 +20,14 @@ const BadSetting kBadSettings[] = {
     {"long client id", [](ClientSettings& s) { s.client_id = std::string(65'536, 'c'); }},
     {"user name", [](ClientSettings& s) { s.user_name = std::string("a\0b", 3); }},
     {"password", [](ClientSettings& s) { s.password = std::string(65'536, 'p'); }},
-    {"user property",
-     [](ClientSettings& s) {
-       s.user_properties.push_back({"k", "\xFF"});
-     }},
+    {"user property", [](ClientSettings& s) { s.user_properties.push_back({"k", "\xFF"}); }},
     {"no receive maximum", [](ClientSettings& s) { s.limits.receive_maximum = 0; }},
     {"no in-flight", [](ClientSettings& s) { s.limits.in_flight_max = 0; }},
     {"too much in flight", [](ClientSettings& s) { s.limits.in_flight_max = 40'000; }},
     {"no packet", [](ClientSettings& s) { s.limits.codec.maximum_packet_size = 0; }},
     {"will without topic", [](ClientSettings& s) { s.will.emplace(); }},
     {"will with wildcard", [](ClientSettings& s) { s.will.emplace().topic = "a/#"; }},
-    {"long will",
-     [](ClientSettings& s) {
-       s.will = WillSettings{"t", std::string(65'536, 'w')};
-     }},
+    {"long will", [](ClientSettings& s) { s.will = WillSettings{"t", std::string(65'536, 'w')}; }},
     {"3.1.1 password alone",
      [](ClientSettings& s) {
        s.version = mqtt::ProtocolVersion::k3_1_1;

@@ -53,7 +53,9 @@ class ConfigShow : public ::testing::Test {
     for (const Error& problem : loaded ? Problems{} : loaded.error()) {
       ADD_FAILURE() << problem.text;
     }
-    loaded_ = loaded ? std::move(*loaded) : LoadedConfig{};
+    if (loaded) {
+      loaded_ = std::move(*loaded);
+    }
   }
 
   [[nodiscard]] std::string line(int number) const {

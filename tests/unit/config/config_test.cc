@@ -48,7 +48,7 @@ struct FromFlags {
 TEST(ConfigTable, has_a_section_key_help_and_readable_default_for_each_option) {
   for (const Option& option : options()) {
     SCOPED_TRACE(option.name);
-    EXPECT_EQ(section_of(option).name.empty(), option.name.find('.') == std::string_view::npos);
+    EXPECT_EQ(section_of(option).name.empty(), !option.name.contains('.'));
     EXPECT_FALSE(option.help.empty());
     EXPECT_TRUE(option.help.ends_with('.'));
     EXPECT_EQ(find_option(option.name), &option) << "the name stands twice";

@@ -120,9 +120,8 @@ TEST(Resume, keeps_the_order_of_first_sending_and_puts_new_messages_last) {
   // MQTT-4.6.0-1, -4: each kind of packet keeps its own order. The order between PUBLISH and PUBREL
   // is open, except that new messages come last.
   Seen seen = take_all(*client);
-  std::stable_partition(seen.begin(), seen.end(), [](const std::string& packet) {
-    return packet.find("dup") != std::string::npos;
-  });
+  std::stable_partition(seen.begin(), seen.end(),
+                        [](const std::string& packet) { return packet.contains("dup"); });
   EXPECT_EQ(seen, (Seen{"publish 1 dup 1",   "publish 2 dup 2",   "publish 3 dup 3",
                         "publish 4 dup 4",   "publish 7 dup 7",   "publish 9 dup 9",
                         "publish 10 dup 10", "publish 11 dup 11", "publish 13 dup 13",

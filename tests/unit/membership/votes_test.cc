@@ -88,7 +88,7 @@ TEST_F(Votes, go_to_no_node_that_copies_lacks_space_stops_or_is_silent) {
   const Peer fit = peers_[kFourth];
   at(kFourth).replicas.back() = Condition::kReceives;
   EXPECT_THAT(place(), ElementsAre(65, 65, 65, 0, 0));
-  for (bool Report::*flag : {&Report::lacks_space, &Report::is_stopping}) {
+  for (bool Report::* flag : {&Report::lacks_space, &Report::is_stopping}) {
     peers_[kFourth] = fit;
     at(kFourth).*flag = true;
     EXPECT_THAT(place(), ElementsAre(65, 65, 65, 0, 0));

@@ -163,7 +163,7 @@ TEST(Dtls, serves_keys_and_certificates_on_one_socket) {
                                    "ECDHE-ECDSA-AES128-CCM8", "ECDHE-ECDSA-AES128-GCM-SHA256"}) {
     DtlsDevice device(loop, "b", cipher.c_str());
     ASSERT_TRUE(device.dtls.connect() && device.dtls.is_served()) << cipher;
-    EXPECT_EQ(loop.last_name(), cipher.find("PSK") == std::string::npos ? "" : "b");
+    EXPECT_EQ(loop.last_name(), !cipher.contains("PSK") ? "" : "b");
     SSL_shutdown(device.dtls.ssl);
     device.udp.send(device.dtls.output());
     ASSERT_TRUE(device.dtls.is_closed());

@@ -38,7 +38,7 @@ class HttpPeer {
   }
   // Waits for the text, and consumes everything up to its end.
   testing::AssertionResult sees(std::string_view text) {
-    if (!loop_.run_until([&] { return unread().find(text) != std::string::npos; })) {
+    if (!loop_.run_until([&] { return unread().contains(text); })) {
       return testing::AssertionFailure() << "instead: " << unread().substr(0, 400);
     }
     seen_ += as_text(received_).substr(seen_).find(text) + text.size();

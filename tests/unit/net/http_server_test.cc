@@ -96,9 +96,7 @@ class HttpServerTest : public testing::Test {
   std::uint16_t port_ = 0;
 };
 
-bool contains(const std::string& text, std::string_view part) {
-  return text.find(part) != std::string::npos;
-}
+bool contains(const std::string& text, std::string_view part) { return text.contains(part); }
 
 TEST_F(HttpServerTest, answers_and_closes_when_asked_to) {
   start();
@@ -298,8 +296,7 @@ TEST_F(HttpServerTest, stopping_cuts_open_connections) {
 
 TEST_F(HttpServerTest, an_address_in_use_is_an_error_with_the_address) {
   start();
-  HttpServer other(
-      {}, service_, [](const http::Request&) { return http::Response{}; }, metrics_);
+  HttpServer other({}, service_, [](const http::Request&) { return http::Response{}; }, metrics_);
   const auto address = other.listen("127.0.0.1", port_);
   ASSERT_FALSE(address);
   EXPECT_TRUE(contains(address.error().text, "127.0.0.1:" + std::to_string(port_)));

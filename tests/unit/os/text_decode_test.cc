@@ -11,7 +11,7 @@ namespace {
 using namespace std::string_literals;
 
 template <class Unit>
-std::string saved_as(std::basic_string<Unit> text, bool is_big_endian) {
+std::string saved_as(const std::basic_string<Unit>& text, bool is_big_endian) {
   std::string bytes;
   for (const Unit unit : text) {
     for (std::size_t i = 0; i < sizeof(Unit); ++i) {

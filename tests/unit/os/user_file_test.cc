@@ -17,7 +17,7 @@ TEST(ReplaceFile, writes_a_private_file_and_leaves_nothing_beside_it) {
   ASSERT_TRUE(replace_file(folder.path("users"), "two\n"));
   EXPECT_EQ(folder.read("users"), "two\n");
   EXPECT_EQ(folder.file_count(), 1U);
-  struct stat state {};
+  struct stat state{};
   ASSERT_EQ(::stat(folder.path("users").c_str(), &state), 0);
   EXPECT_EQ(state.st_mode & 0777U, 0600U);
   EXPECT_FALSE(readable_by_others(folder.path("users")));
@@ -29,7 +29,7 @@ TEST(ReplaceFile, keeps_what_its_group_may_do) {
   const std::string file = folder.write("users", "one\n");
   ASSERT_EQ(::chmod(file.c_str(), 0640), 0);
   ASSERT_TRUE(replace_file(file, "two\n"));
-  struct stat state {};
+  struct stat state{};
   ASSERT_EQ(::stat(file.c_str(), &state), 0);
   EXPECT_EQ(state.st_mode & 0777U, 0640U);
 }

@@ -134,7 +134,7 @@ std::vector<Message> TestNode::messages() {
 std::vector<std::string> TestNode::lines_with(std::string_view text) {
   const std::lock_guard lock(mutex_);
   std::vector<std::string> lines = log_;
-  std::erase_if(lines, [&](const std::string& line) { return line.find(text) == line.npos; });
+  std::erase_if(lines, [&](const std::string& line) { return !line.contains(text); });
   return lines;
 }
 

@@ -40,9 +40,7 @@ class AmqpHost : public testing::Test {
     }
     return id;
   }
-  bool was_told(PeerId id, std::string_view text) {
-    return heard[id].find(text) != std::string::npos;
-  }
+  bool was_told(PeerId id, std::string_view text) { return heard[id].contains(text); }
 
   crypto::KernelRandom random;
   child::Host host{

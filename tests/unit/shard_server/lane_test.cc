@@ -13,8 +13,8 @@ using testing::ElementsAre;
 
 class LaneTest : public testing::Test {
  protected:
-  void add(std::uint64_t token, std::string record) {
-    lane_.add({ThreadIndex(0), ShardId(0), Token(token), std::move(record)}, now_);
+  void add(std::uint64_t token, const std::string& record) {
+    lane_.add({ThreadIndex(0), ShardId(0), Token(token), record}, now_);
   }
   std::optional<records::PublishBatch> next_batch(std::size_t bytes_max) {
     return lane_.next_batch(bytes_max, now_);

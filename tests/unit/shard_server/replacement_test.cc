@@ -341,8 +341,7 @@ TEST_F(ReplacementTest, a_replica_with_a_damaged_retained_row_is_given_up_at_the
 }
 
 TEST(EmptyNodes, found_a_cluster_only_when_all_of_them_answer) {
-  ServerCluster cluster(
-      1, {}, [](const records::Answer& /*answer*/) {}, 1);
+  ServerCluster cluster(1, {}, [](const records::Answer& /*answer*/) {}, 1);
   cluster.cut_off(2, true);
   cluster.rounds(kRoundsOfTenSeconds);
   EXPECT_FALSE(cluster.server(0).members().takes_part());

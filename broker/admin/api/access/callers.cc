@@ -57,7 +57,7 @@ std::string_view Callers::signed_token_in(const http::Request& request) const {
   const std::string_view value = request.field(settings_.sign_on.header);
   const std::string_view token = http::credentials_in(value, "Bearer").value_or(value);
   // The tokens of the file have no dot, and may come in the same field.
-  return token.find('.') == std::string_view::npos ? std::string_view() : token;
+  return !token.contains('.') ? std::string_view() : token;
 }
 
 Outcome<Operator> Callers::identify_person(const http::Request& request) const {

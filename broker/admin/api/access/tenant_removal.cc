@@ -259,7 +259,7 @@ Outcome<Done> conclude_removal(const Call& call, const tenancy::Definition& tena
                       "The clients of its selectors stay out.");
 }
 
-tl::unexpected<Problem> interrupted(const Problem& cause) {
+std::unexpected<Problem> interrupted(const Problem& cause) {
   if (cause.kind.status == kGone.status) {
     return fail(cause);
   }

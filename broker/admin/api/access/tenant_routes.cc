@@ -72,7 +72,7 @@ Outcome<Page<TenantFacts>> list_tenants(const Call& call) {
   Page<TenantFacts> page;
   const std::string search = call.text("search");
   call.host().access()->tenants->scan(*last, [&](const tenancy::Tenant& one) {
-    if (one.definition.name.find(search) == std::string::npos) {
+    if (!one.definition.name.contains(search)) {
       return true;
     }
     if (page.items.size() == call.number("limit")) {

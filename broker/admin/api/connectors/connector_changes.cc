@@ -139,7 +139,7 @@ Outcome<Sighting> withdraw_definition(const Call& call) {
                          "yet, and keeps its backlog. Repeat the request.");
 }
 
-tl::unexpected<Problem> defined_again() {
+std::unexpected<Problem> defined_again() {
   return problem(kRefused, "The connector was defined again meanwhile, and keeps its backlog.");
 }
 

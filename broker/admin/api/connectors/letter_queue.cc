@@ -9,13 +9,13 @@
 namespace godwit::admin {
 namespace {
 
-tl::unexpected<Problem> letters_are_at(std::string node) {
+std::unexpected<Problem> letters_are_at(std::string node) {
   return fail(Problem{kUnavailable,
                       "The shard of the dead letters is changing or has no leader. Try again.",
                       std::move(node)});
 }
 
-tl::unexpected<Problem> unreadable_letter() {
+std::unexpected<Problem> unreadable_letter() {
   return problem(kUnavailable, "A dead letter has just gone, or cannot be read. Try again.");
 }
 

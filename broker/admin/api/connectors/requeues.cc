@@ -22,7 +22,7 @@ std::size_t end_of_fitting(const Requeues::Chain& chain, Addressee now) {
 
 }  // namespace
 
-tl::unexpected<Problem> letters_unconfirmed() {
+std::unexpected<Problem> letters_unconfirmed() {
   return problem(kUnconfirmed,
                  "The last step is not confirmed. No letter is lost, but some may now be there "
                  "twice. Repeat the request.");

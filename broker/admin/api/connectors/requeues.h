@@ -18,7 +18,7 @@ namespace godwit::admin {
 // A command gets no reply and may be lost, so it is repeated after this time without progress.
 inline constexpr Duration kLetterRepeatTime = std::chrono::seconds(2);
 
-[[nodiscard]] tl::unexpected<Problem> letters_unconfirmed();
+[[nodiscard]] std::unexpected<Problem> letters_unconfirmed();
 
 class Requeues {
  public:

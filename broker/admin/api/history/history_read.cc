@@ -7,7 +7,7 @@
 namespace godwit::admin {
 namespace {
 
-tl::unexpected<Problem> problem_of_read(front::HistoryFault fault) {
+std::unexpected<Problem> problem_of_read(front::HistoryFault fault) {
   using enum front::HistoryFault;
   const bool is_gone = fault == kTrimmed || fault == kOtherLife;
   const ProblemKind& otherwise = is_gone ? kGone : admin::kUnavailable;
@@ -40,8 +40,7 @@ Outcome<void> HistoryRead::fetch() {
     return problem(kInvalid, fmt::format("The history cannot be read: {}.", start.error().text));
   }
   const std::string filter = range_.filter.empty() ? "#" : range_.filter;
-  if (range_.history.find('.') != std::string::npos ||
-      mqtt::TopicFilter::from_checked(filter).is_shared()) {
+  if (range_.history.contains('.') || mqtt::TopicFilter::from_checked(filter).is_shared()) {
     return problem(kInvalid, "A history is read as a whole, and with a filter that is not shared.");
   }
   used_ = 0;

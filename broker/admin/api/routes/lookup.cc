@@ -41,7 +41,7 @@ Outcome<Lookup> look_up(const Call& call, const LookQuestion& question) {
   return found;
 }
 
-tl::unexpected<Problem> no_such_client(const std::vector<Missing>& missing) {
+std::unexpected<Problem> no_such_client(const std::vector<Missing>& missing) {
   if (missing.empty()) {
     return problem(kNotFound, "No client with this id is connected or has a session.");
   }

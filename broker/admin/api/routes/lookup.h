@@ -32,7 +32,7 @@ struct Lookup {
 [[nodiscard]] Outcome<Lookup> look_up(const Call& call, const LookQuestion& question);
 
 // Returns kNotFound, or kUnavailable if a missing node may have the client.
-[[nodiscard]] tl::unexpected<Problem> no_such_client(const std::vector<Missing>& missing);
+[[nodiscard]] std::unexpected<Problem> no_such_client(const std::vector<Missing>& missing);
 
 // Reads the stored session with this client id, as it is after all that was acknowledged.
 [[nodiscard]] Outcome<Addressee> addressee_of(const Call& call, const std::string& client_id);

@@ -40,7 +40,7 @@ Outcome<Done> publish_one(const Call& call) {
 
 // A publisher whose session has a grant is judged under it, unless the call names another user.
 Outcome<access::Principal> publisher_of(const Call& call) {
-  const access::Principal named{TenantId(), call.text("publisher_user")};
+  access::Principal named{TenantId(), call.text("publisher_user")};
   if (call.text("publisher").empty()) {
     return named;
   }

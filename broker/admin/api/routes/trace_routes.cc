@@ -57,7 +57,7 @@ std::string id_at_nodes(const std::string& id) {
 }
 
 template <class Of>
-tl::unexpected<Problem> unknown_at_nodes() {
+std::unexpected<Problem> unknown_at_nodes() {
   return problem(kNotFound, fmt::format("No node that answers has this {}.", Of::kNoun));
 }
 

@@ -21,9 +21,7 @@ constexpr std::string_view kCutFields = "CIRt";
 constexpr std::string_view kStrftimeLetters = "aAbBcCdDeFgGhHIjklmMNpPrRsSTuUVwWxXyYzZ";
 constexpr std::size_t kFieldWidthMax = 4'096;
 
-bool is_among(char letter, std::string_view letters) {
-  return letters.find(letter) != std::string_view::npos;
-}
+bool is_among(char letter, std::string_view letters) { return letters.contains(letter); }
 
 // Consumes the digits at the front of `rest`, if any. Returns false if the number is too large.
 bool take_width(std::string_view& rest, std::size_t& width) {

@@ -48,8 +48,7 @@ std::string mosquitto_properties(const mqtt::Publish& message) {
 
 // The library alone would accept a byte order mark, and would stop reading at a zero byte.
 bool is_json(std::string_view text) {
-  return !text.starts_with('\xEF') && text.find('\0') == std::string_view::npos &&
-         Json::accept(text);
+  return !text.starts_with('\xEF') && !text.contains('\0') && Json::accept(text);
 }
 
 }  // namespace
@@ -107,7 +106,7 @@ std::string lay_out_json(std::string_view json, bool pretty) {
       break_line();
     } else if (letter == ':') {
       out += pretty ? ":\t" : ":";
-    } else if (std::string_view(" \t\r\n").find(letter) == std::string_view::npos) {
+    } else if (!std::string_view(" \t\r\n").contains(letter)) {
       out += letter;
     }
   }

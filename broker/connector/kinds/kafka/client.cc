@@ -185,8 +185,7 @@ Outcome Client::on_error(rd_kafka_event_t* event) {
     return {};
   }
   const bool needs_a_person =
-      is_lasting(error) ||
-      (error == RD_KAFKA_RESP_ERR__SSL && text.find("certificate") != std::string_view::npos);
+      is_lasting(error) || (error == RD_KAFKA_RESP_ERR__SSL && text.contains("certificate"));
   if (needs_a_person || rd_kafka_event_error_is_fatal(event) != 0) {
     const bool is_login = error == RD_KAFKA_RESP_ERR__AUTHENTICATION && has_scram_;
     return fail(Fault{(is_login ? scram_advice() : "") + shown(text), needs_a_person});

@@ -72,9 +72,7 @@ outbound::Fault fault_of(const client::Ending& ending, std::string_view loss) {
   if (loss.empty()) {
     return {"the remote broker has closed the connection"};
   }
-  const auto says = [&](std::string_view word) {
-    return loss.find(word) != std::string_view::npos;
-  };
+  const auto says = [&](std::string_view word) { return loss.contains(word); };
   return {fmt::format("the connection to the remote broker has failed: {}", loss),
           says("certificate") || says("mismatch") || says("unknown ca")};
 }

@@ -49,7 +49,7 @@ bool is_harmless(const std::string& token, const std::string& before) {
   if (token == ".") {  // Behind a name it may lead to a function of any schema.
     return is_digit(before.front());
   }
-  if (is_in_word(token.front()) && token.find('$') != std::string::npos) {
+  if (is_in_word(token.front()) && token.contains('$')) {
     return token.size() > 1 && std::all_of(token.begin() + 1, token.end(), is_digit);
   }
   return std::ranges::count(kQueryWords, token) == 0;
@@ -83,7 +83,7 @@ bool is_harmless_tail(std::string_view rest) {
 
 std::optional<PlainInsert> as_plain_insert(std::string_view statement) {
   for (const std::string_view unknown : {"--", "/*", "\\"}) {
-    if (statement.find(unknown) != std::string_view::npos) {
+    if (statement.contains(unknown)) {
       return std::nullopt;
     }
   }

@@ -60,8 +60,7 @@ Result<void, Fault> Statement::read_parameters(const pq::Reply& description) {
     if (!field) {
       return fail(Fault{"a parameter " + field.error().text, true});
     }
-    const bool is_bytea =
-        byteas.find(fmt::format(" {} ", description.types[i])) != std::string::npos;
+    const bool is_bytea = byteas.contains(fmt::format(" {} ", description.types[i]));
     parameters_.push_back({*field, is_bytea});
   }
   return {};

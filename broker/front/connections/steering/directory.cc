@@ -142,14 +142,13 @@ std::uint64_t Directory::unsent_bytes() const { return shown_->connection->write
 
 session::QueueFacts Directory::queue() const {
   const session::Session& session = shown_->session;
-  return {
-      .messages = session.queue.size(),
-      .bytes = session.queue.bytes(),
-      .messages_max = needs_.settings.limits.queue_messages_max,
-      .bytes_max = needs_.settings.limits.queue_bytes_max,
-      .in_flight = session.window.size(),
-      .in_flight_max = session.window.limit(),
-      .sends_at_once = session.queue.size() == 0 && session.window.size() < session.window.limit()};
+  return {.messages = session.queue.size(),
+          .bytes = session.queue.bytes(),
+          .messages_max = needs_.settings.limits.queue_messages_max,
+          .bytes_max = needs_.settings.limits.queue_bytes_max,
+          .in_flight = session.window.size(),
+          .in_flight_max = session.window.limit(),
+          .sends_at_once = session.queue.empty() && session.window.size() < session.window.limit()};
 }
 
 session::SessionFacts Directory::facts() const {

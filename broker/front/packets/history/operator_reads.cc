@@ -8,8 +8,8 @@ std::uint64_t OperatorReads::begin(HistoryCursor::Order order) {
   while (!reads_.empty() && reads_.begin()->second.taken + kAbandoned < now_) {
     end(reads_.begin()->first);
   }
-  const auto number = cursors_.open(
-      std::move(order), [this](std::uint64_t its) { gather(its); }, now_);
+  const auto number =
+      cursors_.open(std::move(order), [this](std::uint64_t its) { gather(its); }, now_);
   if (number) {
     reads_.emplace(*number, Read{.taken = now_});
   }

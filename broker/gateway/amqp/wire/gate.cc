@@ -94,7 +94,7 @@ bool fits_letter(const Value& field, char letter) {
     return has_shape(field.descriptor, fields_of(field));
   }
   // Proton would cut a name at a zero byte.
-  return !field.is_text() || field.text().find('\0') == std::string_view::npos;
+  return !field.is_text() || !field.text().contains('\0');
 }
 
 bool has_shape(Descriptor kind, const Fields& fields) {

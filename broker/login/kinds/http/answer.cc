@@ -28,7 +28,7 @@ json fields_of_form(std::string text) {
     const auto value = percent_decoded(pair.substr(equals + 1));
     // A name such as acl[0][topic] would be skipped, which could widen rights.
     if (equals == std::string_view::npos || !name || !value || fields.contains(*name) ||
-        name->find('[') != std::string::npos) {
+        name->contains('[')) {
       return nullptr;
     }
     fields[*name] = *name == "expire_at" ? login::parse_json(*value).value_or("") : json(*value);
@@ -48,8 +48,7 @@ bool sounds_like_refusal(const std::string& text) {
                                          "unauth", "forbid", "invalid", "reject", "refus",
                                          "wrong",  "not ",   "ignore",  "\"no\""};
   const std::string lower = in_lower_case(text);
-  return std::ranges::any_of(
-      kSigns, [&](std::string_view sign) { return lower.find(sign) != std::string::npos; });
+  return std::ranges::any_of(kSigns, [&](std::string_view sign) { return lower.contains(sign); });
 }
 
 // Gives the answer of a service for EMQX 4 its result. Its status decides; the look at the body

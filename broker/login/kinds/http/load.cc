@@ -112,7 +112,7 @@ class HttpAuthenticator final : public login::Authenticator {
 
 Result<std::shared_ptr<const login::Authenticator>> load(const login::Definition& definition,
                                                          const outbound::Credentials& credentials) {
-  if (definition.url.find("${") != std::string::npos) {
+  if (definition.url.contains("${")) {
     return fail(Error{"url takes no placeholders; send the values in body"});
   }
   auto server = fetch::Server::load(definition, "url", definition.url, credentials.tls);

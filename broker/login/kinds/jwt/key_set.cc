@@ -99,8 +99,7 @@ Result<KeySet> read_any_form(std::string_view text) {
 }
 
 bool looks_like_key_file(std::string_view text) {
-  return text.find(kPemBegin) != std::string_view::npos ||
-         text.find("\"kty\"") != std::string_view::npos || text.starts_with("ssh-rsa ") ||
+  return text.contains(kPemBegin) || text.contains("\"kty\"") || text.starts_with("ssh-rsa ") ||
          is_der_key(text) || is_der_key(as_text(from_base64_lines(text))) ||
          // The last byte of DER may have been taken for a line end.
          is_der_key(std::string(text) + '\n');

@@ -95,7 +95,7 @@ class SqlAuthenticator final : public login::Authenticator {
 Result<std::shared_ptr<const login::Authenticator>> load(const login::Definition& definition,
                                                          const outbound::Credentials& credentials) {
   const std::string& query = definition.query;
-  if (query.find("$1") == std::string::npos || query.find('\0') != std::string::npos) {
+  if (!query.contains("$1") || query.contains('\0')) {
     return fail(
         Error{"query must have $1 for the user name, and no zero byte; write $1 for "
               "${username} and $2 for ${clientid}"});

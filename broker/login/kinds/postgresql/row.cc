@@ -89,13 +89,13 @@ Result<json> list_of_array(const std::string& inside) {
   if (!item.empty()) {
     return fail(Error{"the array is malformed"});
   }
-  return Result<json>(tl::in_place, std::move(list));
+  return Result<json>(std::in_place, std::move(list));
 }
 
 Result<json> value_of(std::string_view name, const Cell& cell) {
   const std::string& text = cell.text;
   if (cell.type == kBoolean) {
-    return Result<json>(tl::in_place, text == "t");
+    return Result<json>(std::in_place, text == "t");
   }
   if (name != "roles" || cell.type == kJson || cell.type == kJsonb || text.starts_with('[')) {
     return login::parse_json(text);
@@ -103,7 +103,7 @@ Result<json> value_of(std::string_view name, const Cell& cell) {
   if (text.starts_with('{') && text.ends_with('}')) {
     return list_of_array(text.substr(1, text.size() - 2));
   }
-  return Result<json>(tl::in_place, text);
+  return Result<json>(std::in_place, text);
 }
 
 access::ImportedHash::Form form_of(const login::Definition& definition) {

@@ -75,7 +75,7 @@ std::string doubt_about_psk_line(std::string_view identity, const Bytes& key,
   if (has_inner_key(identity, 2 * key.size(), 1) || has_inner_key(comment, 2 * key.size(), 0)) {
     return "two lines seem to be joined, because a second key stands in this one";
   }
-  if (identity.find('"') != std::string_view::npos || identity.starts_with('\'')) {
+  if (identity.contains('"') || identity.starts_with('\'')) {
     return "the quotes are a part of the identity, and a client has to send them";
   }
   const std::string_view odd = odd_character_in(identity);

@@ -114,7 +114,7 @@ OpensslPointer<STACK_OF(X509)> certificate_stack(const TlsText& text) {
 
 Result<std::optional<std::string>> pem_of_der(std::string_view bytes, const std::string& name) {
   constexpr char kSequence = 0x30;
-  if (!bytes.starts_with(kSequence) || bytes.find("-----BEGIN") != std::string_view::npos) {
+  if (!bytes.starts_with(kSequence) || bytes.contains("-----BEGIN")) {
     return std::nullopt;
   }
   if (der_length<d2i_PKCS12, PKCS12_free>(bytes) > 0) {

@@ -29,7 +29,7 @@ std::string what_it_holds(std::string_view pem) {
   }
   std::string_view line = pem.substr(at + kBegin.size());
   line = line.substr(0, line.find('\n'));
-  if (line.find("-----END") != std::string_view::npos) {
+  if (line.contains("-----END")) {
     return "; its line ends are lost, for BEGIN and END stand in one line";
   }
   if (at > 0 && pem[at - 1] != '\n') {
@@ -138,7 +138,7 @@ Result<OpensslPointer<EVP_PKEY>> parse_key(const TlsText& text, const std::strin
     ERR_clear_error();
     return key;
   }
-  const bool encrypted = text.pem.find("ENCRYPTED") != std::string::npos;
+  const bool encrypted = text.pem.contains("ENCRYPTED");
   const std::string why = take_openssl_error();
   if (encrypted) {
     return fail(problem(text, password.empty() ? "the key is encrypted; give its key_password"

@@ -22,13 +22,13 @@ constexpr Duration kBackupRetryInterval = std::chrono::milliseconds(100);
 constexpr int kBackupViewsMax = 10;
 constexpr std::uint64_t kFirstBackupIdMax = admin::kBackupIdsOfNode / 2;
 
-tl::unexpected<Error> given_up() {
+std::unexpected<Error> given_up() {
   return fail(
       Error{"this backup is over: it was not fetched in time, was cancelled, or has been fetched "
             "to its end"});
 }
 
-tl::unexpected<Error> not_begun() {
+std::unexpected<Error> not_begun() {
   return fail(Error{"the node has restarted since that backup began, or has never begun it"});
 }
 

@@ -28,10 +28,12 @@ constexpr std::size_t kFormerMembersMax = membership::kNodesMax + membership::kE
 bool awaits_confirmation(const LocalShards& shards, Instant received, Instant now) {
   constexpr Duration kAwaitedMax = std::chrono::milliseconds(300);  // A heartbeat is due by then.
   return shards.identity().is_spread && now < received + kAwaitedMax &&
-         std::ranges::any_of(shards, [&](const LocalShard& local) {
-           return local.leadership &&
-                  shards.core(local.id).quorum_confirmed_at().value_or(received) < received;
-         });
+         std::ranges::any_of(
+             shards,
+             [&](const LocalShard& local) {
+               return local.leadership &&
+                      shards.core(local.id).quorum_confirmed_at().value_or(received) < received;
+             });
 }
 
 // Returns the attachment of the leader's own process, if its lease may be renewed.

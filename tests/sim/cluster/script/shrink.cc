@@ -22,6 +22,7 @@ Script shrink(Script script, std::size_t tries_max,
     }
   }
   for (std::size_t index = script.size(); index-- > 0;) {
+    // NOLINTNEXTLINE(performance-unnecessary-copy-initialization): `keep` replaces the script.
     const Line line = script[index];
     for (const auto& [name, value] : line.numbers) {
       Script plainer = script;

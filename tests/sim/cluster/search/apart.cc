@@ -49,7 +49,7 @@ void Children::wait(std::size_t most) {
     std::FILE* file = child.mapped().output;
     std::fseek(file, 0, SEEK_END);
     std::string output(static_cast<std::size_t>(std::ftell(file)), ' ');
-    std::rewind(file);
+    CHECK(std::fseek(file, 0, SEEK_SET) == 0);
     output.resize(std::fread(output.data(), 1, output.size(), file));
     std::fclose(file);
     child.mapped().done(output);
