@@ -25,6 +25,7 @@ inline std::string_view as_text(ByteView bytes) {
   return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
 }
 
-inline void append(Bytes& to, ByteView bytes) { to.insert(to.end(), bytes.begin(), bytes.end()); }
+// When `insert` has to grow a vector, libstdc++ 16 copies its old bytes one by one.
+inline void append(Bytes& to, ByteView bytes) { to.append_range(bytes); }
 
 }  // namespace godwit

@@ -114,7 +114,7 @@ Result<LoadedConfig, Problems> load_config_with_origins(const ConfigSources& sou
   }
   add_variables(environment.settings, settings);
   drop_replaced_listeners(settings, sources.flags);
-  settings.insert(settings.end(), sources.flags.begin(), sources.flags.end());
+  settings.append_range(sources.flags);
 
   LoadedConfig loaded;
   Config& config = loaded.config;

@@ -37,7 +37,7 @@ const Node* State::find_member(std::string_view address) const {
 
 std::vector<Node> State::members() const {
   std::vector<Node> all = nodes;
-  all.insert(all.end(), edges.begin(), edges.end());
+  all.append_range(edges);
   return all;
 }
 

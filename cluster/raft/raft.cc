@@ -43,7 +43,7 @@ Raft::Raft(Setup setup, Instant now)
 void Raft::become_follower(Term term, ReplicaId leader) {
   if (auto* leading = std::get_if<Leader>(&role_)) {
     const auto lost = leading->take_reads();
-    self_.lost_reads.insert(self_.lost_reads.end(), lost.begin(), lost.end());
+    self_.lost_reads.append_range(lost);
   }
   if (term > self_.term()) {
     self_.enter(term);

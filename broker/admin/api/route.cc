@@ -29,7 +29,7 @@ Route::Place Route::place_of(const Parameter& parameter) const {
 std::vector<Route> joined(std::initializer_list<std::vector<Route>> lists) {
   std::vector<Route> all;
   for (const std::vector<Route>& some : lists) {
-    all.insert(all.end(), some.begin(), some.end());
+    all.append_range(some);
   }
   return all;
 }

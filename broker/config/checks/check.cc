@@ -206,7 +206,7 @@ class ConfigChecker {
         break;  // Both addresses of localhost get one report.
       }
     }
-    taken.insert(taken.end(), own.begin(), own.end());
+    taken.append_range(own);
   }
 
   void check_tracing() {

@@ -23,7 +23,7 @@ ConnectorFindings check_connector_files(const Config& config, const Origins& ori
     }
     reader::Flaws doubts = connector::doubts_about(definition);
     if (credentials) {
-      doubts.insert(doubts.end(), credentials->doubts.begin(), credentials->doubts.end());
+      doubts.append_range(credentials->doubts);
     }
     for (const outbound::Flaw& doubt : doubts) {
       found.doubts.push_back("connector " + definition.name + ": " + doubt.sentence());

@@ -172,7 +172,7 @@ const std::vector<Option>& all_options() {
           storage_option_rows(), cluster_option_rows(), limit_option_rows(), group_option_rows(),
           rate_option_rows(), connector_option_rows(), listener_name_rows(),
           authenticator_option_rows(), sign_on_option_rows(), tenant_option_rows()}) {
-      all.insert(all.end(), rows.begin(), rows.end());
+      all.append_range(rows);
     }
     std::ranges::stable_sort(
         all, {}, [](const Option& option) { return &section_of(option) - kSections.data(); });

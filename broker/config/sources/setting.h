@@ -16,9 +16,7 @@
 
 namespace godwit::config {
 
-inline void add_problems(const Problems& more, Problems& problems) {
-  problems.insert(problems.end(), more.begin(), more.end());
-}
+inline void add_problems(const Problems& more, Problems& problems) { problems.append_range(more); }
 
 // Untyped text gets its type from the option. It comes from sources such as the command line, where
 // everything is text.

@@ -35,7 +35,7 @@ std::vector<raft::Member> next_voters(const LedGroup& group) {
       return group.has_caught_up(one.replica);
     });
     going.resize(needed - voters.size());
-    voters.insert(voters.end(), going.begin(), going.end());
+    voters.append_range(going);
   }
   return voters;
 }

@@ -83,8 +83,8 @@ std::optional<NodeId> Configuration::node_of(ReplicaId replica) const {
 
 std::vector<Member> Configuration::members() const {
   std::vector<Member> all = parts_.voters;
-  all.insert(all.end(), parts_.outgoing.begin(), parts_.outgoing.end());
-  all.insert(all.end(), parts_.learners.begin(), parts_.learners.end());
+  all.append_range(parts_.outgoing);
+  all.append_range(parts_.learners);
   std::sort(all.begin(), all.end());
   all.erase(std::unique(all.begin(), all.end()), all.end());
   return all;

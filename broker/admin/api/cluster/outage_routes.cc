@@ -117,7 +117,7 @@ Outcome<Done> exclude_shards(const Call& call) {
   }
   const Instant until = call.host().now() + kChangeTime;
   std::vector<Missing> missing = exclude_at(call, call.own_name(), *shards, until);
-  page.nodes.insert(page.nodes.end(), page.edge_nodes.begin(), page.edge_nodes.end());
+  page.nodes.append_range(page.edge_nodes);
   for (const MemberFacts& node : page.nodes) {
     const bool is_down =
         node.state == "down" || (node.state == "being removed" && node.reaches.empty());

@@ -41,7 +41,7 @@ Outcome<Page<session::ConnectionFacts>> list_clients(const Call& call) {
     if (gathered.is_gone) {
       return problem(kGone, gathered.missing.front().reason);
     }
-    page.missing.insert(page.missing.end(), gathered.missing.begin(), gathered.missing.end());
+    page.missing.append_range(gathered.missing);
     for (auto& [node, reply] : gathered.replies) {
       reply.items.resize(std::min<std::size_t>(reply.items.size(), left));
       for (session::ConnectionFacts& one : reply.items) {

@@ -91,7 +91,7 @@ Outcome<Page<AlarmFacts>> list_alarms(const Call& call) {
     page.items.push_back({"node_away", away.node, away.reason});
   }
   for (const NodeFacts& node : nodes->items) {
-    page.items.insert(page.items.end(), node.alarms.begin(), node.alarms.end());
+    page.items.append_range(node.alarms);
   }
   return page;
 }

@@ -93,7 +93,7 @@ Result<void, Fault> Statement::prepare_many_rows(const std::vector<pq::TypeId>& 
   for (const std::size_t rows : kManyRows) {
     std::vector<pq::TypeId> all;
     for (std::size_t i = 0; i < rows; ++i) {
-      all.insert(all.end(), types.begin(), types.end());
+      all.append_range(types);
     }
     connection_.prepare(by_rows_[rows] = pq::Statement(insert->repeated(rows, types.size()), all));
   }

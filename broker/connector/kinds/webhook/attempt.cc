@@ -38,7 +38,7 @@ class Hook {
         poster_(url, credentials.tls, definition.timeout_seconds, port),
         signer_(std::move(signer)),
         headers_(definition.headers) {
-    headers_.insert(headers_.end(), credentials.headers.begin(), credentials.headers.end());
+    headers_.append_range(credentials.headers);
     const std::string& user = definition.user.empty() ? url.user : definition.user;
     if (std::string login = login_header(user, credentials); !login.empty()) {
       headers_.push_back(std::move(login));
@@ -86,7 +86,7 @@ class Hook {
       signer_.sign(request, os::SystemWallClock().milliseconds_since_1970() / 1000,
                    crypto::OpensslSha256());
     }
-    request.headers.insert(request.headers.end(), headers_.begin(), headers_.end());
+    request.headers.append_range(headers_);
     return request;
   }
 

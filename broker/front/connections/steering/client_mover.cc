@@ -33,7 +33,7 @@ void ClientMover::list_clients() {
     }
   });
   for (const std::vector<ConnectionId>& some : by_ease) {
-    movable_.insert(movable_.end(), some.begin(), some.end());
+    movable_.append_range(some);
   }
 }
 
