@@ -23,8 +23,7 @@ Bytes row_key(raft::LogIndex index) {
 }  // namespace
 
 DurableNode::DurableNode(Disk& disk)
-    : disk_(disk),
-      recovery_(recover(disk.store, disk.markers, kGroup).value()),
+    : recovery_(recover(disk.store, disk.markers, kGroup).value()),
       overlay_(disk.store),
       queue_(disk.store),
       cycle_(disk.store, disk.markers),

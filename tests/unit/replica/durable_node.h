@@ -70,7 +70,6 @@ class DurableNode final : public Transport,
     raft::LogIndex saved;
   };
 
-  Disk& disk_;
   std::optional<Recovery> recovery_;
   storage::Overlay overlay_;
   CommitQueue queue_;
