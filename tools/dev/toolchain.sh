@@ -55,5 +55,5 @@ require_toolchain() {
   local platform=linux-64
   [ "$(uname -m)" = x86_64 ] || platform="linux-$(uname -m)"
   case " $* " in *" build "*) require g++ 16 "gxx_impl_$platform" && require cmake 4.4 cmake ;; esac
-  case " $* " in *" test-all "*) require node 26 nodejs ;; esac
+  case " $* " in *" test-all "* | *" node "*) require node 26 nodejs ;; esac
 }
