@@ -15,7 +15,7 @@ option(GODWIT_WERROR "Treat warnings as errors" OFF)
 set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
-set(CMAKE_CXX_SCAN_FOR_MODULES OFF) # There are none, and the scan would read each source twice.
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF) # Godwit has no modules; the scan would read each source twice.
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/bin")
 
 if(NOT CMAKE_BUILD_TYPE AND PROJECT_IS_TOP_LEVEL)
@@ -81,7 +81,8 @@ endif()
 # inlining that -fPIC forbids.
 add_compile_options(-fPIE)
 add_link_options(-pie)
-# Debian's g++ passes these by itself, and others do not. The id finds the symbols of a stripped program.
+# Debian's g++ passes these options by itself, and conda-forge's does not. A debugger finds the
+# symbols of a stripped program by its build id.
 add_link_options(LINKER:--as-needed,--build-id)
 
 # __FILE__ in assertions and logs names the path inside the tree, on every machine alike.

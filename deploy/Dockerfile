@@ -7,7 +7,7 @@
 ARG DEBIAN=12
 
 FROM debian:${DEBIAN}-slim AS build
-# ./dev installs g++ and CMake with it, because those of Debian are too old.
+# ./dev installs g++ and CMake with micromamba, because those of Debian are too old.
 COPY --from=mambaorg/micromamba:2 /bin/micromamba /usr/local/bin/
 WORKDIR /source
 # The list of packages comes first, so that a change of the source does not install them anew.

@@ -18,7 +18,7 @@ PLACE = TOP / "build" / "image"
 SUITES = {"12": "bookworm", "13": "trixie"}
 # Debian's slim images leave these folders of /usr/share empty, except for the licences.
 SLIMMED = ("doc", "info", "lintian", "locale", "man")
-# It stands in for the image from which the Dockerfile takes that program.
+# This local image stands in for the one from which the Dockerfile copies micromamba.
 MICROMAMBA = "localhost/mambaorg/micromamba:2"
 # The OCI format, which podman and buildah prefer, has no health check.
 DOCKER_FORMAT = {"BUILDAH_FORMAT": "docker"}
@@ -121,7 +121,7 @@ class Buildah:
             self._make_image(base, root, "/")
 
     def _prepare_micromamba(self) -> list[str]:
-        """Returns flags with which it trusts the CAs of this machine, which a proxy may need."""
+        """Returns flags with which micromamba trusts the CAs of this machine, which a proxy may need."""
         if (program := shutil.which("micromamba")) and not self._has(MICROMAMBA):
             self._make_image(MICROMAMBA, pathlib.Path(program).resolve(), "/bin/micromamba")
         settings = PLACE / "conda"
