@@ -26,9 +26,7 @@ struct AclEntry {
   std::string topic;
 };
 
-bool has_text(std::string_view text, std::string_view part) { return text.contains(part); }
-
-bool has_placeholder(std::string_view text) { return has_text(text, "%c") || has_text(text, "%u"); }
+bool has_placeholder(std::string_view text) { return text.contains("%c") || text.contains("%u"); }
 
 std::string with_replaced(std::string_view text, std::string_view part, std::string_view by) {
   std::string result;
@@ -189,7 +187,7 @@ class AclTranslator {
   void write_for_user(const AclEntry& entry, const std::string& user) {
     const std::string topic = with_replaced(entry.topic, "%u", user);
     // Mosquitto does not substitute placeholders inside a user name.
-    if (has_placeholder(user) || has_text(topic, "%u") || topic.starts_with("$share")) {
+    if (has_placeholder(user) || topic.contains("%u") || topic.starts_with("$share")) {
       if (!entry.allows) {
         write_rule(false, who(user), "any", widened(entry.topic, false));
       }
@@ -200,7 +198,7 @@ class AclTranslator {
   }
 
   void write_pattern(const AclEntry& entry) {
-    const bool names_user = has_text(entry.topic, "%u");
+    const bool names_user = entry.topic.contains("%u");
     const std::string without_name = with_replaced(entry.topic, "%u", "u");
     const bool is_for_each_user = entry.allows && !users_.empty() &&
                                   widened(entry.topic, true) != entry.topic &&
@@ -231,7 +229,7 @@ class AclTranslator {
     }
     text_ += "\n# These were patterns.\n";
     for (const std::string& user : users_) {
-      if (has_text(user, "/")) {
+      if (user.contains('/')) {
         users_with_slash_.insert(user);
       }
       // In Mosquitto a pattern grants nothing to a user name that contains a wildcard.
@@ -252,7 +250,7 @@ class AclTranslator {
 
   void note_odd_names() {
     const bool grants_without_id = std::ranges::any_of(patterns_, [](const AclEntry& entry) {
-      return entry.allows && !(has_text(entry.topic, "%c") && has_text(entry.topic, "%u"));
+      return entry.allows && !(entry.topic.contains("%c") && entry.topic.contains("%u"));
     });
     if (grants_without_id) {
       notes_.add(NoteKind::kAllowsMore, patterns_.front().place,

@@ -21,8 +21,6 @@ constexpr std::string_view kCutFields = "CIRt";
 constexpr std::string_view kStrftimeLetters = "aAbBcCdDeFgGhHIjklmMNpPrRsSTuUVwWxXyYzZ";
 constexpr std::size_t kFieldWidthMax = 4'096;
 
-bool is_among(char letter, std::string_view letters) { return letters.contains(letter); }
-
 // Consumes the digits at the front of `rest`, if any. Returns false if the number is too large.
 bool take_width(std::string_view& rest, std::size_t& width) {
   const auto [end, error] = std::from_chars(rest.data(), rest.data() + rest.size(), width);
@@ -62,7 +60,8 @@ std::string property_text(char field, const mqtt::Publish& message) {
       continue;
     }
     if (id != Id::kUserProperty) {
-      return is_among(field, "CDR") ? std::string(property.text) : std::to_string(property.number);
+      return std::string_view("CDR").contains(field) ? std::string(property.text)
+                                                     : std::to_string(property.number);
     }
     text += fmt::format("{}{}:{}", text.empty() ? "" : " ", property.text, property.value);
   }
@@ -99,7 +98,7 @@ void MessageFormat::add_text(char letter) {
 bool MessageFormat::take_escape(std::string_view& rest) {
   constexpr std::string_view kLetters = "\\0aenrtv";
   constexpr std::string_view kMeanings{"\\\0\a\x1B\n\r\t\v", kLetters.size()};
-  if (rest.empty() || !is_among(rest[0], kLetters)) {
+  if (rest.empty() || !kLetters.contains(rest[0])) {
     return false;
   }
   add_text(kMeanings[kLetters.find(rest[0])]);
@@ -126,16 +125,16 @@ bool MessageFormat::take_field(std::string_view& rest) {
       return false;
     }
   }
-  if (rest.size() >= 2 && rest[0] == '@' && is_among(rest[1], kStrftimeLetters)) {
+  if (rest.size() >= 2 && rest[0] == '@' && kStrftimeLetters.contains(rest[1])) {
     part.text = rest.substr(1, 1);
-  } else if (rest.empty() || !is_among(rest[0], kFormatFields)) {
+  } else if (rest.empty() || !kFormatFields.contains(rest[0])) {
     return false;
   }
   part.field = rest[0];
   rest.remove_prefix(1 + part.text.size());
   part.pads_with_zeros =
-      part.pads_with_zeros && !part.pads_right && is_among(part.field, kZeroPaddedFields);
-  part.width_max = is_among(part.field, kCutFields) ? part.width_max : std::string::npos;
+      part.pads_with_zeros && !part.pads_right && kZeroPaddedFields.contains(part.field);
+  part.width_max = kCutFields.contains(part.field) ? part.width_max : std::string::npos;
   parts_.push_back(std::move(part));
   return true;
 }
