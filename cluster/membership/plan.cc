@@ -467,15 +467,4 @@ bool has_nodes_to_spread(const State& state) {
          std::ranges::all_of(state.placement, has_votes);
 }
 
-bool is_admitted(const State& state, const Node& node, const Report& applicant) {
-  // A founder begins with votes, so it needs a directory that is unused and pledged to this state.
-  const bool may_be_founder =
-      !applicant.has_remains && state.foundation.ballot > 0 &&
-      (applicant.foundation == state.foundation || planted(Mutant::kIgnoresOwnPledge) ||
-       planted(Mutant::kFoundsWithoutPledges));
-  return node.disk == applicant.disk && !applicant.has_data &&
-         is_edge(node.id) == applicant.is_edge &&
-         (node.id.value() > state.founders || may_be_founder);
-}
-
 }  // namespace godwit::membership

@@ -43,7 +43,4 @@ struct Occasion {
 // then, and only with Feature::kSpread.
 [[nodiscard]] bool has_nodes_to_spread(const State& state);
 
-// Returns whether the applicant at the node's address is that node, and only has to learn it.
-[[nodiscard]] bool is_admitted(const State& state, const Node& node, const Report& applicant);
-
 }  // namespace godwit::membership

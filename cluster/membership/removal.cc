@@ -148,8 +148,13 @@ bool may_drop(const State& state, const Peers& peers, const Node& node) {
   if (planted(Mutant::kDropsBeforeSettled)) {
     return true;
   }
-  return report_of(state, peers, node) == nullptr && !is_reached(state, peers, node) &&
-         (state.is_spread() || are_groups_settled(state, peers));
+  // A node that has not stored its admission reports as an applicant, and would be admitted again.
+  const Peer& peer = peer_at(peers, node.address);
+  const bool is_arriving = peer.contact == Contact::kReports && peer.report.is_applicant() &&
+                           peer.report.knows(state.level()) &&
+                           is_admitted(state, node, peer.report);
+  return !is_arriving && report_of(state, peers, node) == nullptr &&
+         !is_reached(state, peers, node) && (state.is_spread() || are_groups_settled(state, peers));
 }
 
 std::string_view name_of(Reason reason) {

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "cluster/membership/mutant.h"
+
 namespace godwit::membership {
 
 const Peer& peer_at(const Peers& peers, const Address& address) {
@@ -13,6 +15,17 @@ const Peer& peer_at(const Peers& peers, const Address& address) {
 bool is_member(const State& state, const Node& node, const Report& report) {
   return !report.is_applicant() && report.foundation == state.foundation &&
          report.node == node.id && node.may_have(report.disk);
+}
+
+bool is_admitted(const State& state, const Node& node, const Report& applicant) {
+  // A founder begins with votes, so it needs a directory that is unused and pledged to this state.
+  const bool may_be_founder =
+      !applicant.has_remains && state.foundation.ballot > 0 &&
+      (applicant.foundation == state.foundation || planted(Mutant::kIgnoresOwnPledge) ||
+       planted(Mutant::kFoundsWithoutPledges));
+  return node.disk == applicant.disk && !applicant.has_data &&
+         is_edge(node.id) == applicant.is_edge &&
+         (node.id.value() > state.founders || may_be_founder);
 }
 
 const Report* report_of(const State& state, const Peers& peers, const Node& node) {

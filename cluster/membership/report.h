@@ -135,6 +135,8 @@ using Peers = std::map<Address, Peer>;
 
 // Returns whether the report, which comes from the node's address, is that of this node.
 [[nodiscard]] bool is_member(const State& state, const Node& node, const Report& report);
+// Returns whether the applicant at the node's address is that node, and only has to learn it.
+[[nodiscard]] bool is_admitted(const State& state, const Node& node, const Report& applicant);
 // Returns the report of the node itself, or null.
 [[nodiscard]] const Report* report_of(const State& state, const Peers& peers, const Node& node);
 // Returns null, too, if the report is not current.

@@ -46,6 +46,16 @@ TEST_F(Removals, move_the_votes_and_drop_the_node_when_it_has_stopped_and_all_is
   EXPECT_EQ(decode_state(encode(last), kShape), last);
 }
 
+TEST_F(Removals, wait_for_a_node_that_has_yet_to_learn_of_its_admission) {
+  know(with_added(kFourth));
+  state_.nodes[3].is_retiring = true;
+  peers_[kFourth] = applicant(14);
+  EXPECT_FALSE(decide().next) << "the next state would admit it again";
+
+  peers_[kFourth] = {};
+  EXPECT_EQ(decide().next.value().find(kFourth), nullptr);
+}
+
 TEST_F(Removals, say_which_node_they_wait_for) {
   state_.nodes[1].is_retiring = true;
   peers_[kFourth] = {};
