@@ -292,6 +292,7 @@ bool Brokers::exits(Machine& machine) {
   }
   if (is_clustered && machine.server().members().has_retired()) {
     machine.is_wanted = false;
+    machine.removed_as = machine.record().node;
     stop(machine);
   }
   if (!machine.stops_since || history_.now >= *machine.stops_since + kStopMax) {

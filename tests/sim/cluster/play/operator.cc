@@ -355,8 +355,8 @@ void Operator::mend_member(Machine& machine, const membership::Node& member) {
     swap_disk(machine, *its);
   } else if (member.disk == machine.disk.id() &&
              machine.removed_as.value_or(member.id) != member.id) {
-    // It was removed and admitted again before it had written either. Its log asks for an empty
-    // disk.
+    // It was dropped and admitted again while it stored its first admission. Its log asks for an
+    // empty disk (docs/internals/membership.md).
     brokers_.take_disk(machine);
   } else if (member.disk == machine.disk.id()) {
     // A node that retires ends by itself, and is started again as by a supervisor.
