@@ -92,10 +92,11 @@ class Group {
     return count;
   }
 
+  // A node applies its rules also to a connection that the client gives up before the CONNACK.
   [[nodiscard]] bool may_lose_rights(const Session& member, const Message& message) const {
-    return std::ranges::any_of(member.connections, [&](const Connection* one) {
-      return one->fenced() > message.sent() &&
-             history_.has(Trouble::kRules, {one->opened, one->fenced()}, bit(one->place),
+    return std::ranges::any_of(history_.connections, [&](const Connection& one) {
+      return one.client == member.client && one.fenced() > message.sent() &&
+             history_.has(Trouble::kRules, {one.opened, one.fenced()}, bit(one.place),
                           bit(history_.shard_of(member.name())));
     });
   }
