@@ -31,7 +31,7 @@ class Losses {
     std::vector<std::pair<const Session*, const Message*>> missing;
     for (const Session& session : history_.sessions) {
       const std::set<const Message*> got = live_in(session.arrivals);
-      delivered_.insert(got.begin(), got.end());
+      note_delivered_wills(session);
       for (const Message& message : history_.messages) {
         if (!got.contains(&message) && !message.removes && message.topic != kSharedTopic &&
             session.cover(message, {message.sent()}).possible != 0) {
@@ -59,6 +59,21 @@ class Losses {
   }
 
  private:
+  // A stopping node gives wills to its own subscribers before it knows whether they find room.
+  void note_delivered_wills(const Session& session) {
+    for (const Arrival& one : session.arrivals) {
+      if (one.is_retained || one.message == nullptr || !one.message->is_will ||
+          one.topic != one.message->topic) {
+        continue;
+      }
+      const bool is_direct = one.qos == 0 || session.client->has("clean");
+      if (!is_direct ||
+          !history_.has(Trouble::kEnd, {one.at - kTransit, one.at}, bit(one.connection->place))) {
+        delivered_wills_.insert(one.message);
+      }
+    }
+  }
+
   // Returns the period in which the message is matched, or nothing if nobody was promised it.
   [[nodiscard]] std::optional<Period> promise_of(const Message& message) const {
     const Connection& connection = *message.attempts.front().connection;
@@ -157,7 +172,7 @@ class Losses {
     return outcome_.excuses(
         Excuse::kWillWithoutRoom,
         message.is_will && history_.feels(Trouble::kFullDisk, period) &&
-            has_refusing_receiver(message) && !delivered_.contains(&message) &&
+            has_refusing_receiver(message) && !delivered_wills_.contains(&message) &&
             (!counted_wills_.insert(&message).second || take_count("queue_full")));
   }
 
@@ -307,7 +322,7 @@ class Losses {
 
   const History& history_;
   Outcome& outcome_;
-  std::set<const Message*> delivered_;      // Some session has got these.
+  std::set<const Message*> delivered_wills_;
   std::set<const Message*> counted_wills_;  // A will without room counts once for all subscribers.
   std::map<std::string, std::size_t> unused_counts_ = history_.dropped;
 };
