@@ -283,7 +283,10 @@ void Fleet::close_books(Outcome& verdict) {
         Excuse::kWallClockAhead,
         by <= history_.drifted && std::ranges::any_of(history_.troubles, starts));
   };
-  verdict.find("wrong-past", past_ ? past_->complaint(may_be_early) : "");
+  const auto may_be_refused = [&](Instant sent, Instant resent) {
+    return verdict.excuses(Excuse::kRefusalSwaps, history_.has(Trouble::kRefusal, {sent, resent}));
+  };
+  verdict.find("wrong-past", past_ ? past_->complaint({may_be_early, may_be_refused}) : "");
   verdict.find("wrong-tenant", tenants_ ? tenants_->complaint() : "");
   for (const Part& part : parts_) {
     history_.connector->stored.insert(part.connector.stored().begin(),

@@ -23,6 +23,11 @@ class SimPast::Writer final : public Peer {
   }
 
  private:
+  void connected(const client::Connected& /*connected*/) override {
+    for (const auto& [id, number] : open_) {
+      past_.sent_.at(number).resent = crowd_.now;
+    }
+  }
   void act() override {
     const Setup& setup = past_.setup_;
     if (past_.sent_.size() == setup.count || crowd_.now < next_ || open_.size() >= 8) {
@@ -206,7 +211,10 @@ std::string SimPast::look_at_waits() const {
              : "a reader of the past does not get to its end";
 }
 
-std::string SimPast::complaint_about(const Reader& reader, const MayBeEarly& may_be_early) const {
+std::string SimPast::complaint_about(const Reader& reader, const Excuses& excuses) const {
+  const auto may_have_moved = [&](const Sent& one) {
+    return one.resent != kNever && excuses.may_be_refused(one.at, one.resent);
+  };
   std::map<std::size_t, std::size_t> stretch_of;
   std::map<std::string, std::vector<Reader::Got>> direct;
   for (const Reader::Got& got : reader.got) {
@@ -217,13 +225,16 @@ std::string SimPast::complaint_about(const Reader& reader, const MayBeEarly& may
     }
     // A clock may run 4% fast, and a node that starts has only its wall clock.
     if (const Duration early = sent.at + sent.delay * 96 / 100 - got.at - 2 * setup_.skew;
-        early > Duration() && !may_be_early(sent.at, got.at, early)) {
+        early > Duration() && !excuses.may_be_early(sent.at, got.at, early)) {
       return fmt::format("gets {} before it is due", got.number);
     }
     if (sent.delay < Duration()) {
       std::vector<Reader::Got>& before = direct[sent.topic];
       if (!before.empty() && before.back().stretch == got.stretch &&
           before.back().number > got.number && sent.acknowledged != kNever) {
+        if (may_have_moved(sent)) {
+          continue;
+        }
         return fmt::format("gets {} behind {}", got.number, before.back().number);
       }
       before.push_back(got);
@@ -238,7 +249,8 @@ std::string SimPast::complaint_about(const Reader& reader, const MayBeEarly& may
     // Even if the history is trimmed, nothing is missing between two messages of one stretch.
     const auto is_around = [&](const Reader::Got& one, const Reader::Got& next) {
       return one.stretch == next.stretch && sent_[one.number].acknowledged != kNever &&
-             one.number < number && number < next.number;
+             one.number < number && number < next.number && !may_have_moved(sent) &&
+             !may_have_moved(sent_[one.number]);
     };
     const std::vector<Reader::Got>& its = direct[sent.topic];
     if (setup_.kept_max == 0 ||
@@ -249,10 +261,10 @@ std::string SimPast::complaint_about(const Reader& reader, const MayBeEarly& may
   return reader.complaint;
 }
 
-std::string SimPast::complaint(const MayBeEarly& may_be_early) const {
+std::string SimPast::complaint(const Excuses& excuses) const {
   std::vector<std::vector<std::size_t>> orders;
   for (const auto& reader : readers_) {
-    if (const std::string text = complaint_about(*reader, may_be_early); !text.empty()) {
+    if (const std::string text = complaint_about(*reader, excuses); !text.empty()) {
       return fmt::format("the reader of {} {}", reader->filter, text);
     }
     std::vector<std::size_t>& order = orders.emplace_back();

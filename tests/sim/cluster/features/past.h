@@ -35,23 +35,27 @@ class SimPast {
   void process_ended(std::size_t place);
   // Returns who still waits for what; empty means nobody.
   [[nodiscard]] std::string look_at_waits() const;
-  // Says whether a message that was sent and has arrived at these times may be so early.
-  using MayBeEarly = std::function<bool(Instant sent, Instant arrived, Duration by)>;
+  struct Excuses {
+    // Says whether a message that was sent and has arrived at these times may be so early.
+    std::function<bool(Instant sent, Instant arrived, Duration by)> may_be_early;
+    // Says whether a message may have been refused between these times.
+    std::function<bool(Instant sent, Instant resent)> may_be_refused;
+  };
   // Returns the first broken promise, or an empty text.
-  [[nodiscard]] std::string complaint(const MayBeEarly& may_be_early) const;
+  [[nodiscard]] std::string complaint(const Excuses& excuses) const;
 
  private:
   struct Sent {
     std::string topic;
     Duration delay{};  // It is negative for a message without one.
     Instant at;
+    Instant resent = kNever;
     Instant acknowledged = kNever;
   };
   class Writer;
   class Reader;
 
-  [[nodiscard]] std::string complaint_about(const Reader& reader,
-                                            const MayBeEarly& may_be_early) const;
+  [[nodiscard]] std::string complaint_about(const Reader& reader, const Excuses& excuses) const;
 
   const Setup setup_;
   Crowd crowd_;
