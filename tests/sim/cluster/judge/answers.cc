@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <algorithm>
 
+#include "broker/session/limits.h"
 #include "tests/sim/cluster/judge/judge.h"
 
 namespace godwit::cluster_sim {
@@ -78,6 +79,31 @@ bool has_backlog_throughout(const History& history, Period period) {
          });
 }
 
+Instant first_arrival(const History& history, const Message& message) {
+  Instant first = kNever;
+  for (const Session& session : history.sessions) {
+    const auto arrival = std::ranges::find(session.arrivals, &message, &Arrival::message);
+    first = arrival == session.arrivals.end() ? first : std::min(first, arrival->at);
+  }
+  return first;
+}
+
+// A CONNACK waits for the publishes of the client's former connections (P-22). With tight limits,
+// these can take until the session deadline without any fault.
+bool has_waited_for_own_backlog(const History& history, const Connection& connection) {
+  const Instant due = connection.opened + session::SessionLimits().session_deadline;
+  const auto is_ahead = [&](const Message& one) {
+    if (one.qos == 0 || one.is_will || one.attempts.empty() || &one.client() != connection.client ||
+        one.sent() > connection.opened || one.completed < connection.opened) {
+      return false;
+    }
+    const Instant arrived = first_arrival(history, one);
+    return arrived != kNever && arrived > due - 2 * kTransit;
+  };
+  return history.plan.line.has("tight") && connection.accepted == kNever &&
+         connection.ended >= due && std::ranges::any_of(history.messages, is_ahead);
+}
+
 // An earlier CONNECT of the client may reach its shard after this one.
 bool may_be_overtaken(const History& history, const Connection& connection) {
   return std::ranges::any_of(history.connections, [&](const Connection& one) {
@@ -131,6 +157,9 @@ bool has_cause_to_close(const History& history, const Connection& connection, Ou
          outcome.excuses(Excuse::kBelowLevel4, history.is_below_level_4(connection.opened) &&
                                                    may_be(kServerBusy) &&
                                                    has_slow_retained(history, connection)) ||
+         outcome.excuses(
+             Excuse::kOpenBehindBacklog,
+             may_be(kServerUnavailable) && has_waited_for_own_backlog(history, connection)) ||
          outcome.excuses(Excuse::kLostForOthers,
                          is_unavailable && may_be_lost_for_others(history, connection)) ||
          outcome.excuses(Excuse::kStaleConnect, (is_unavailable || may_be(kSessionTakenOver)) &&

@@ -47,6 +47,7 @@ enum class Excuse : std::uint8_t {
   kDrainEnds,
   kSourceIsLost,
   kWallClockAhead,
+  kOpenBehindBacklog,
 };
 
 struct Quotation {
@@ -115,6 +116,8 @@ inline constexpr auto kExcuses = std::to_array<Quotation>({
     {Excuse::kSourceIsLost, "clustering.md",
      "takes no new messages until that one is back or excluded"},
     {Excuse::kWallClockAhead, "delayed.md", "shortens the delay by as much as that is ahead"},
+    {Excuse::kOpenBehindBacklog, "operations/limits.md",
+     "also while the publishes of its former connection still wait in an overloaded shard"},
 });
 
 }  // namespace godwit::cluster_sim
