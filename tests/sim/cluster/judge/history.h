@@ -56,6 +56,12 @@ struct Trouble {
   Bits shards = kAll;
 };
 
+// The threads of a node got only a few steps in this tick, so they may have left mail unread.
+struct ShortTick {
+  Instant at;
+  std::size_t place = 0;
+};
+
 struct Connection {
   const Line* client = nullptr;  // The line that has introduced the client.
   std::size_t place = 0;
@@ -197,6 +203,7 @@ struct History {
   Instant limits_lifted = kNever;
   Instant healed = kNever;  // Nothing is published afterwards.
   std::deque<Trouble> troubles = {};
+  std::deque<ShortTick> short_ticks = {};
   std::deque<Connection> connections = {};
   std::deque<Message> messages = {};
   std::deque<Session> sessions = {};

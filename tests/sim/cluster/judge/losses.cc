@@ -129,6 +129,23 @@ class Losses {
            });
   }
 
+  // Returns whether the routes of a resumed session may still be on their way to the publisher.
+  [[nodiscard]] bool may_precede_routes(const Connection& connection, Instant sent,
+                                        Bits path) const {
+    const bool is_one_node = path == bit(connection.place);
+    if (is_one_node && history_.plan.line.number("threads") <= 1) {
+      return false;
+    }
+    const auto is_meanwhile = [&](const ShortTick& one) {
+      return one.place == connection.place && connection.accepted < one.at && one.at < sent;
+    };
+    const Duration hop =
+        history_.plan.tick *
+        (is_one_node ? 1 + std::ranges::count_if(history_.short_ticks, is_meanwhile) : 8);
+    // The events of one tick differ by nanoseconds.
+    return connection.accepted + hop + history_.plan.tick / 10 > sent;
+  }
+
   bool may_miss_direct(const Session& session, const Message& message, Period period) {
     const bool outlasts_a_drain = !history_.was_alone && period.until != kNever &&
                                   period.until > period.from + shard_server::Drains::kPatience;
@@ -145,12 +162,8 @@ class Losses {
       path |= bit(attempt.connection->place);
     }
     const bool may_be_stored = message.qos > 0 && cover.changes_way();
-    const int ticks_to_threads = history_.plan.line.number("threads") > 1 ? 1 : 0;
-    const Duration hop =
-        history_.plan.tick * (path != bit((*connection)->place) ? 8 : ticks_to_threads);
-    // The events of one tick differ by nanoseconds.
     const bool has_just_come =
-        (*connection)->accepted + hop + hop / 100 > period.from &&
+        may_precede_routes(**connection, period.from, path) &&
         session.cover(message, {(*connection)->opened, period.until}).floor != kNoQos;
     if (outcome_.excuses(Excuse::kRoutesFollow, has_just_come)) {
       return true;

@@ -112,6 +112,9 @@ void Brokers::work(Machine& machine) {
   if (steps == kStepsMax) {
     throw std::runtime_error(fmt::format("node {} keeps itself busy", machine.place));
   }
+  if (steps == most) {
+    history_.short_ticks.push_back({history_.now, machine.place});
+  }
   if (steps == 0 || !machine.runs()) {
     return;
   }
