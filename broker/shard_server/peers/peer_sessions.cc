@@ -143,7 +143,8 @@ bool PeerSessions::hear(const records::Relayed& message) {
     return false;  // A later message has come through another relay.
   }
   partner.relayed = std::max(partner.relayed, message.number);
-  if (message.peer_epoch == partner.theirs + 1) {
+  // After a gap, the epoch of the peer batches that were read last is not known.
+  if (partner.theirs != 0 && message.peer_epoch == partner.theirs + 1) {
     rare_branch<"a relayed message ends a peer session">();
     partner.is_over = true;
     return true;
@@ -168,8 +169,8 @@ PeerSessions::Heard PeerSessions::hear(NodeId from, const PeerBatch& peer_batch,
       partner.process = peer_batch.from;
       partner.theirs = peer_batch.peer_epoch;
       partner.read = 0;
+      partner.is_over = false;
     }
-    partner.is_over = false;
   }
   if (peer_batch.from != partner.process || peer_batch.peer_epoch != partner.theirs) {
     // After a gap in each direction, both nodes ignore the answer that tells them of it.

@@ -105,6 +105,32 @@ TEST_F(PeerSessionsTest, what_is_relayed_does_not_come_behind_what_is_newer) {
   EXPECT_FALSE(there_.hear(relayed));
 }
 
+TEST_F(PeerSessionsTest, a_late_repeat_of_its_first_batch_does_not_revive_a_peer_session) {
+  here_.lost(kThere);
+  const records::PeerBatch first = take(here_).at(0).peer_batch;
+  exchange();
+  const records::PeerBatch old = written(1);
+  here_.lost(kThere);
+  ASSERT_TRUE(there_.hear({kHere, kThere, process(1), here_.peer_epoch_with(kThere), {}}));
+  EXPECT_FALSE(there_.hear(kHere, first, now_).in_order);
+  EXPECT_FALSE(there_.hear(kHere, old, now_).in_order);
+  exchange();
+  EXPECT_TRUE(there_.hear(kHere, written(2), now_).in_order);
+}
+
+TEST_F(PeerSessionsTest, a_gap_does_not_make_an_old_relayed_message_seem_new) {
+  PeerSessions next(process(3));
+  next.add(kThere);
+  const records::Relayed old{kHere, kThere, process(3), next.peer_epoch_with(kThere), {}};
+  records::PeerBatch peer_batch = take(next).at(0).peer_batch;
+  ASSERT_TRUE(there_.hear(kHere, peer_batch, now_).in_order);
+  peer_batch.number = 2;
+  ASSERT_TRUE(there_.hear(kHere, peer_batch, now_).in_order);
+  peer_batch.number = 4;
+  ASSERT_FALSE(there_.hear(kHere, peer_batch, now_).in_order);
+  EXPECT_FALSE(there_.hear(old));
+}
+
 // A stream between two nodes has a limited buffer, so data written all at once would never arrive.
 TEST_F(PeerSessionsTest, much_goes_out_bit_by_bit) {
   constexpr std::size_t kSize = std::size_t{1} << 20U;
