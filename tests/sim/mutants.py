@@ -38,12 +38,12 @@ THEMES = {
     "disks": {*range(504, 520)},
     "scaling": {*range(520, 531), *range(532, 540)},
     "copies": {724, 743},
-    "many": {540, 738},
+    "many": {540, 738, 762},
     "moves": {*range(541, 560)},
     "three": {211, *range(332, 337), 340, 341, 344, 346, *range(359, 400), *range(412, 430), *range(600, 610),
               620, 621, 704, *range(706, 710), 711, 712, 715, 716, 718, 731, 736, 737, 739, *range(746, 755), 756, 757,
               759, 760},
-    "outage": {755},
+    "outage": {755, 761},
 }
 OF_THE_MODEL = {*range(382, 385), *range(417, 421)}  # These bugs show without any fault.
 # These bugs need a script of a cluster, most of them with edge nodes, witnesses or workers.

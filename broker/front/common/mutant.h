@@ -57,6 +57,7 @@ enum class Mutant : std::uint32_t {
   kClosesBeforeAnswers = 757,   // A refusal closes a client before its earlier PUBACKs.
   kExpiresUncounted = 758,      // A message that expires on its way to a node is not counted.
   kCursorsRepeat = 759,         // A reader of a history takes a slice for the node's last process.
+  kPassesUnsafeOwnWrite = 761,  // A client's own write hides a value from its read, and then fails.
 };
 
 }  // namespace godwit::front

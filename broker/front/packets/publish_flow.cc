@@ -43,7 +43,7 @@ void note_own_retained(const PublishFlow::Needs& needs, SessionSlot& slot,
     slot.in_shard->has_retained = true;
   }
   if (slot.retained_reads != nullptr) {
-    needs.retained.saw_live(slot, publish);  // Even if No Local hides it from this client.
+    needs.retained.saw_own(slot, publish, needs.pending_acks.next_number());
   }
 }
 

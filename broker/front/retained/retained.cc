@@ -6,6 +6,29 @@
 #include "broker/front/shards/message_bytes.h"
 
 namespace godwit::front {
+namespace {
+
+const RetainedReads::Live* seen_on(const SessionSlot& slot, mqtt::TopicName topic) {
+  const auto& seen_live = slot.retained_reads->seen_live;
+  const auto seen = seen_live.empty() ? seen_live.end() : seen_live.find(std::string(topic.text()));
+  return seen == seen_live.end() ? nullptr : &seen->second;
+}
+
+// A write that fails replaces nothing and ends the connection, and the next one resumes the read.
+// So a read waits at the topic until the write's acknowledgement is sent, which wakes it.
+bool awaits_own_write(std::uint64_t read, const SessionSlot& slot, mqtt::TopicName topic) {
+  const RetainedReads::Live* seen = seen_on(slot, topic);
+  if (seen == nullptr || seen->own.next_read <= read || planted(Mutant::kPassesUnsafeOwnWrite)) {
+    return false;
+  }
+  if (seen->own.exchange != mqtt::PacketId()) {
+    return slot.in_shard->unanswered.contains(seen->own.exchange);
+  }
+  const std::uint64_t oldest = slot.connection->first_pending_ack();
+  return oldest != 0 && oldest <= seen->own.pending_ack;
+}
+
+}  // namespace
 
 Retained::Retained(const FrontSettings& settings, SessionTable& sessions, Delivery& delivery,
                    RetainedHome& home, Mailroom& mailroom, ShardLink& link, FrontProbe& probe)
@@ -25,18 +48,19 @@ Retained::Progress Retained::advance_here(std::uint64_t number, Read& read, Sess
     read.is_by_mail = true;
     return advance_there(number, read, slot, now);
   }
-  read.after = std::move(after);
   const std::vector<mqtt::MessageRef>& messages = home_->slice();
   for (std::size_t i = 0; i < messages.size(); ++i) {
-    if (!has_room(slot) || is_slice_full(slot)) {
-      // Long messages have used up the room, so the next slice begins here. The first message
-      // always fits, so `i` is not 0.
-      read.after = messages[i - 1]->topic().text();
-      read.read_to = read.after;
+    if (!has_room(slot) || is_slice_full(slot) ||
+        awaits_own_write(number, slot, messages[i]->topic())) {
+      if (i > 0) {  // The next slice begins here.
+        read.after = messages[i - 1]->topic().text();
+        read.read_to = read.after;
+      }
       return Progress::kWaiting;
     }
     send(number, read, slot, *messages[i], now);
   }
+  read.after = std::move(after);
   read.read_to = read.after;
   return more ? Progress::kMore : Progress::kDone;
 }
@@ -63,16 +87,19 @@ Retained::Progress Retained::advance_there(std::uint64_t number, Read& read, Ses
   }
   RecordWalk walk(ByteView(read.records).subspan(read.records_used));
   MailedPublish mailed;
-  while (has_room(slot) && !is_slice_full(slot) && walk.next(mailed)) {
+  std::string_view last = read.read_to;
+  while (has_room(slot) && !is_slice_full(slot) && walk.next(mailed) &&
+         !awaits_own_write(number, slot, mailed.publish.topic)) {
     // The message may have expired while it waited on this front.
     const auto message = mqtt::MessageRef::make(mailed.publish, mailed.received);
     if (!message->expired(now)) {
       send(number, read, slot, *message, now);
     }
+    last = mailed.publish.topic.text();
+    read.records_used = read.records.size() - walk.rest_size();
   }
-  read.records_used = read.records.size() - walk.rest_size();
-  if (walk.rest_size() != 0) {
-    read.read_to = mailed.publish.topic.text();
+  if (read.records_used != read.records.size()) {
+    read.read_to = std::string(last);
     return Progress::kWaiting;
   }
   read.read_to = read.after;
@@ -82,13 +109,11 @@ Retained::Progress Retained::advance_there(std::uint64_t number, Read& read, Ses
 
 void Retained::send(std::uint64_t number, const Read& read, SessionSlot& slot,
                     const mqtt::Message& message, Instant now) {
-  const auto& seen_live = slot.retained_reads->seen_live;
-  if (!seen_live.empty()) {
-    const auto seen = seen_live.find(std::string(message.topic().text()));
-    if (seen != seen_live.end() && seen->second.next_read > number &&
-        records::hides(seen->second.version, message.retained_version())) {
-      return;
-    }
+  if (const RetainedReads::Live* seen = seen_on(slot, message.topic());
+      seen != nullptr &&
+      (seen->own.next_read > number ||
+       (seen->next_read > number && records::hides(seen->version, message.retained_version())))) {
+    return;
   }
   const mqtt::Publish publish = mqtt::to_publish(message, now);
   const Reader& reader = read.reader;

@@ -36,6 +36,8 @@ class Retained {
 
   // Records that a live publish with RETAIN goes to a subscriber that has reads in progress.
   void saw_live(SessionSlot& slot, const mqtt::Publish& live);
+  // Records that such a subscriber publishes with RETAIN. A PUBACK would have this number.
+  void saw_own(SessionSlot& slot, const mqtt::Publish& own, std::uint64_t pending_ack);
 
   // The subscription that asks for retained messages.
   struct Reader {

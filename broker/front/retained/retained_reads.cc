@@ -14,7 +14,7 @@ namespace {
 // A session's reads end early if it gets live messages with RETAIN on more topics than this.
 constexpr std::size_t kSeenLiveMax = 100'000;
 // An entry of `seen_live` costs this many bytes besides its topic.
-constexpr std::size_t kSeenLiveEntryBytes = 64;
+constexpr std::size_t kSeenLiveEntryBytes = 88;
 // Limits the reads of one filter in one session. A packet may repeat a filter a million times.
 constexpr std::size_t kCopiesMax = 16;
 // Limits the slices of all reads in one turn.
@@ -22,22 +22,41 @@ constexpr std::size_t kSlicesMax = 20;
 // A read pauses while the write buffer holds this many bytes.
 constexpr std::size_t kOutputAhead = std::size_t{128} << 10U;
 
+// Returns null if the reads are put off, or over: each ends when it next advances.
+RetainedReads::Live* entry_for(RetainedReads& reads, mqtt::TopicName topic, FrontProbe& probe) {
+  if (reads.numbers.empty() || reads.seen_live.size() > kSeenLiveMax) {
+    return nullptr;
+  }
+  const auto [entry, is_new] = reads.seen_live.try_emplace(std::string(topic.text()));
+  if (is_new) {
+    const std::size_t bytes = topic.text().size() + kSeenLiveEntryBytes;
+    reads.seen_live_bytes += bytes;
+    probe.retained_reads_changed(0, bytes);
+  }
+  return &entry->second;
+}
+
 }  // namespace
 
 void Retained::saw_live(SessionSlot& slot, const mqtt::Publish& live) {
-  RetainedReads& reads = *slot.retained_reads;
-  if (reads.numbers.empty() || reads.seen_live.size() > kSeenLiveMax) {
-    return;  // The reads are put off, or over: each ends when it next advances.
+  if (RetainedReads::Live* seen = entry_for(*slot.retained_reads, live.topic, *probe_)) {
+    seen->next_read = next_number_;
+    seen->version = live.retained_version;
   }
-  const bool is_new =
-      reads.seen_live
-          .insert_or_assign(std::string(live.topic.text()),
-                            RetainedReads::Live{next_number_, live.retained_version})
-          .second;
-  if (is_new) {
-    const std::size_t bytes = live.topic.text().size() + kSeenLiveEntryBytes;
-    reads.seen_live_bytes += bytes;
-    probe_->retained_reads_changed(0, bytes);
+}
+
+void Retained::saw_own(SessionSlot& slot, const mqtt::Publish& own, std::uint64_t pending_ack) {
+  RetainedReads& reads = *slot.retained_reads;
+  RetainedReads::Live* seen = entry_for(reads, own.topic, *probe_);
+  // The first write stays, so that a client that writes a topic all the time holds up no read.
+  if (seen == nullptr || seen->own.next_read > *reads.numbers.rbegin()) {
+    return;
+  }
+  seen->own = {.next_read = next_number_};
+  if (slot.is_durable() && own.qos == mqtt::Qos::kAtLeastOnce) {
+    seen->own.pending_ack = pending_ack;
+  } else if (slot.is_durable() && own.qos == mqtt::Qos::kExactlyOnce) {
+    seen->own.exchange = own.packet_id;
   }
 }
 

@@ -27,12 +27,20 @@ struct RetainedReads {
   // Indexes the reads by filter, because a client may have thousands. The Read owns the text.
   std::set<std::pair<std::string_view, std::uint64_t>> by_filter;
   bool ready = false;  // The session is in Retained's list of sessions that may continue.
+  // A message with RETAIN that the client itself has published. It hides the kept value from the
+  // reads below `next_read` even if No Local keeps it from the client, but only once it is safe.
+  struct OwnWrite {
+    std::uint64_t next_read = 0;
+    std::uint64_t pending_ack = 0;  // It is set at QoS 1 in a session of a shard.
+    mqtt::PacketId exchange;        // It is set at QoS 2 in such a session.
+  };
   // The topics on which a live message with RETAIN has arrived during the reads. A read skips such
   // a topic if the read's number is lower than the number stored here, and the kept
   // version is not newer.
   struct Live {
     std::uint64_t next_read = 0;
     std::uint64_t version = 0;
+    OwnWrite own;
   };
   std::map<std::string, Live> seen_live;
   std::size_t seen_live_bytes = 0;

@@ -129,6 +129,7 @@ enum class Mutant : std::uint32_t {
   kForgetsQos0Queues = 745,      // After a start, no front knows which queues take QoS 0.
   kStaysDownWithLease = 755,     // The new leader of a lost shard refuses work for a moment.
   kSendsVerdictsToAll = 760,     // A node that was rolled back gets entries that it misreads.
+  kRevivesPeerSession = 762,     // A late first batch undoes the end by a relayed message.
 };
 
 }  // namespace godwit::shard_server

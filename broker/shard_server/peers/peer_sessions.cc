@@ -171,6 +171,7 @@ PeerSessions::Heard PeerSessions::hear(NodeId from, const PeerBatch& peer_batch,
       partner.read = 0;
       partner.is_over = false;
     }
+    partner.is_over = partner.is_over && !planted(Mutant::kRevivesPeerSession);
   }
   if (peer_batch.from != partner.process || peer_batch.peer_epoch != partner.theirs) {
     // After a gap in each direction, both nodes ignore the answer that tells them of it.
