@@ -183,7 +183,6 @@ class Retained {
   void end_empty(std::uint64_t number, Read& read);
   void drop_records(Read& read);
   void erase_read(std::uint64_t number);
-  void forget_reads(SessionSlot& slot);
 
   const FrontSettings* settings_;
   SessionTable* sessions_;

@@ -36,6 +36,11 @@ RetainedReads::Live* entry_for(RetainedReads& reads, mqtt::TopicName topic, Fron
   return &entry->second;
 }
 
+void forget_reads(SessionSlot& slot, FrontProbe& probe) {
+  probe.retained_reads_changed(slot.retained_reads->seen_live_bytes, 0);
+  slot.retained_reads = nullptr;
+}
+
 }  // namespace
 
 void Retained::saw_live(SessionSlot& slot, const mqtt::Publish& live) {
@@ -229,7 +234,7 @@ void Retained::leave_line(std::uint64_t number, SessionSlot& slot) {
   RetainedReads& its = *slot.retained_reads;
   its.numbers.erase(number);
   if (its.by_filter.empty()) {
-    forget_reads(slot);
+    forget_reads(slot, *probe_);
   } else if (its.numbers.empty()) {
     its.seen_live.clear();
     probe_->retained_reads_changed(std::exchange(its.seen_live_bytes, 0), 0);
@@ -246,11 +251,6 @@ void Retained::end_empty(std::uint64_t number, Read& read) {
   end(number, slot);
 }
 
-void Retained::forget_reads(SessionSlot& slot) {
-  probe_->retained_reads_changed(slot.retained_reads->seen_live_bytes, 0);
-  slot.retained_reads = nullptr;
-}
-
 void Retained::cancel(SessionSlot& slot) {
   if (slot.retained_reads == nullptr) {
     return;
@@ -258,7 +258,7 @@ void Retained::cancel(SessionSlot& slot) {
   for (const auto& [filter, number] : slot.retained_reads->by_filter) {
     erase_read(number);
   }
-  forget_reads(slot);
+  forget_reads(slot, *probe_);
 }
 
 void Retained::cancel(SessionSlot& slot, std::string_view filter) {

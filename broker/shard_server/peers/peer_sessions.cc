@@ -80,6 +80,22 @@ void PeerSessions::Partner::begin_anew() {
   untold_bytes = 0;
 }
 
+void PeerSessions::Partner::hear_first(const PeerBatch& first) {
+  owes_answer = true;  // A repeat needs an answer too: the last answer was lost.
+  if (first.from == process && first.peer_epoch <= theirs) {
+    is_over = is_over && !planted(Mutant::kRevivesPeerSession);
+    return;
+  }
+  if (first.from != process) {
+    delay = {};
+    relayed = 0;
+  }
+  process = first.from;
+  theirs = first.peer_epoch;
+  read = 0;
+  is_over = false;
+}
+
 void PeerSessions::Partner::confirm_up_to(std::uint64_t last) {
   while (!unread.empty() && unread.front().number <= last) {
     unread_bytes -= unread.front().bytes;
@@ -160,18 +176,7 @@ PeerSessions::Heard PeerSessions::hear(NodeId from, const PeerBatch& peer_batch,
   }
   Partner& partner = known->second;
   if (peer_batch.number == 1) {
-    partner.owes_answer = true;  // A repeat needs an answer too: the last answer was lost.
-    if (peer_batch.from != partner.process || peer_batch.peer_epoch > partner.theirs) {
-      if (peer_batch.from != partner.process) {
-        partner.delay = {};
-        partner.relayed = 0;
-      }
-      partner.process = peer_batch.from;
-      partner.theirs = peer_batch.peer_epoch;
-      partner.read = 0;
-      partner.is_over = false;
-    }
-    partner.is_over = partner.is_over && !planted(Mutant::kRevivesPeerSession);
+    partner.hear_first(peer_batch);
   }
   if (peer_batch.from != partner.process || peer_batch.peer_epoch != partner.theirs) {
     // After a gap in each direction, both nodes ignore the answer that tells them of it.

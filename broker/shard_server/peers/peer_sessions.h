@@ -133,6 +133,7 @@ class PeerSessions {
 
     [[nodiscard]] bool has_news() const { return !unsent.empty() || !draft.empty(); }
     void begin_anew();
+    void hear_first(const records::PeerBatch& first);
     void confirm_up_to(std::uint64_t last);
     void time_round_trip(const records::PeerBatch& reply, std::size_t weight, Instant now);
   };
