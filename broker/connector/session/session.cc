@@ -119,6 +119,7 @@ void Session::connected(const client::Connected& connected) {
   if (client_.offer().maximum_qos == mqtt::Qos::kAtMostOnce) {
     return end("a connector needs QoS 1, but mqtt.maximum_qos is 0");
   }
+  // A stored filter is sent again, because only a SUBACK says that all nodes know its route.
   for (const Way& way : routes_.out()) {
     to_subscribe_.push_back(way.filter);
   }
@@ -131,7 +132,7 @@ void Session::connected(const client::Connected& connected) {
       life_ = one.value.substr(kLifeFilter.size());
     } else if (one.value.starts_with(StoredBookmarks::kPrefix)) {
       bookmarks_.resume(one.value);
-    } else if (std::erase(to_subscribe_, one.value) == 0) {
+    } else if (!std::ranges::contains(to_subscribe_, one.value)) {
       to_unsubscribe_.emplace_back(one.value);
     }
   }
