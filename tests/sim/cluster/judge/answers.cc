@@ -42,8 +42,9 @@ bool has_cause_to_refuse(const History& history, const Message& message, const A
     }
     needed |= has_route ? bit(history.shard_of(session.name())) : 0;
   }
-  // Three nodes get witnesses too, when a replaced one is still attached.
-  return (history.plan.room > 3 || history.members_changed.back() > history.ordered_since) &&
+  // Three nodes get witnesses too, if a former one is still attached at level 3 or higher. It may
+  // have left before the level rose.
+  return (history.plan.room > 3 || (history.has_former_node && history.ordered_since != kNever)) &&
          history.feels(Trouble::kNoLeader, period, bit(attempt.connection->place), needed);
 }
 

@@ -195,6 +195,7 @@ struct History {
   Instant now = kBegin;
   Instant last_stamp = kBegin;
   bool was_alone = false;
+  bool has_former_node = false;    // A storage node has been replaced or removed.
   Duration drifted{};              // The sum of what the clocks have gained or lost.
   Instant ordered_since = kNever;  // From then on the nodes are a cluster at level 3 or higher.
   Instant level_4_since = kNever;  // Likewise.

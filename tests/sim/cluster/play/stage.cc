@@ -42,6 +42,7 @@ void Stage::tick() {
   if (const auto* state = members.newest();
       state != nullptr && std::exchange(version_, state->version) != state->version) {
     history.members_changed.push_back(history.now);
+    history.has_former_node |= state->last_node.value() > state->nodes.size();
   }
   if (trace.readable()) {
     say_leaders();
