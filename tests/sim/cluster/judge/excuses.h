@@ -48,6 +48,7 @@ enum class Excuse : std::uint8_t {
   kSourceIsLost,
   kWallClockAhead,
   kOpenBehindBacklog,
+  kNewWithoutLeader,
 };
 
 struct Quotation {
@@ -118,6 +119,8 @@ inline constexpr auto kExcuses = std::to_array<Quotation>({
     {Excuse::kWallClockAhead, "delayed.md", "shortens the delay by as much as that is ahead"},
     {Excuse::kOpenBehindBacklog, "operations/limits.md",
      "also while the publishes of its former connection still wait in an overloaded shard"},
+    {Excuse::kNewWithoutLeader, "clustering.md",
+     "A new replica, also of the list of members, needs a leader of its group"},
 });
 
 }  // namespace godwit::cluster_sim

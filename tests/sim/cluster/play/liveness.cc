@@ -232,9 +232,27 @@ class Outage {
     return wrong.empty();
   }
 
+  // A replica of the meta group is new until it has applied the entry that added it. A loss of
+  // power can undo that, and only a leader says again what is committed.
+  [[nodiscard]] bool awaits_only_meta_leader(const Machine& one) const {
+    const Machine* leader = stage_.brokers.leader_of(membership::kMetaGroup);
+    if ((leader != nullptr && (places_ & bit(leader->place)) != 0) || !one.takes_part()) {
+      return false;
+    }
+    const raft::Raft* core = one.shards().driver().find(membership::kMetaGroup);
+    const membership::Membership& node = one.server().members().membership();
+    membership::Report own = node.peers().at(node.self().address).report;
+    const bool is_new =
+        !own.replicas.empty() &&
+        !is_whole(std::exchange(own.replicas.front(), membership::Condition::kVotes));
+    return is_new && is_complete(*one.record().state, own) && core != nullptr &&
+           may_lack_majority(core->configuration());
+  }
+
   std::string look_at_nodes() {
     for (const Machine& one : stage_.brokers) {
-      if ((places_ & bit(one.place)) != 0 && !one.is_ready()) {
+      if ((places_ & bit(one.place)) != 0 && !one.is_ready() &&
+          !stage_.outcome.excuses(Excuse::kNewWithoutLeader, awaits_only_meta_leader(one))) {
         return fmt::format("node {} is not ready", one.place);
       }
     }
