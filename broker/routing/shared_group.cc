@@ -137,6 +137,12 @@ void SharedGroup::add_credit(const SharedMember& member, std::int32_t credit) {
              std::min<std::int32_t>(entries_[*index].credit + credit, entries_[*index].credit_max));
 }
 
+std::optional<std::int32_t> SharedGroup::credit_of(const SharedMember& member) const {
+  const auto index = find(member);
+  return index && connected_.contains(*index) ? std::optional(entries_[*index].credit)
+                                              : std::nullopt;
+}
+
 void SharedGroup::set_credit(std::uint32_t index, std::int32_t credit) {
   entries_[index].credit = credit;
   if (credit <= 0) {

@@ -74,6 +74,8 @@ class SharedGroup {
   void rights_changed() { ++version_; }
   // Records that the member has finished `credit` messages, or has got some if that is negative.
   void add_credit(const SharedMember& member, std::int32_t credit);
+  // Returns nothing unless the member is connected and takes messages.
+  [[nodiscard]] std::optional<std::int32_t> credit_of(const SharedMember& member) const;
 
   // Returns a connected member for a QoS 0 message; none if no member is connected.
   [[nodiscard]] std::optional<SharedMember> choose(ShareStrategy strategy, std::uint64_t hash);

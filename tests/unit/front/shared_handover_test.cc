@@ -179,6 +179,27 @@ TEST_P(SharedHandOver, hands_over_what_an_ended_session_was_not_sent) {
   EXPECT_EQ(handed, numbers(0, 6));
 }
 
+// The group's shard keeps a QoS 2 message until its clean member has credit for it.
+TEST_P(SharedHandOver, serves_a_narrow_clean_member_of_a_stored_group_in_order) {
+  WorldOptions by_topic = options();
+  by_topic.share_strategy = ShareStrategy::kHashTopic;
+  FrontWorld world(by_topic);
+  TestClient& away = connect(world, "away", persistent_v5());
+  subscribe(away, "$share/g/t", {.qos = Qos::kExactlyOnce});
+  away.drop();
+  ConnectSpec narrow;
+  narrow.receive_maximum = 2;
+  TestClient& slow = connect(world, "slow", narrow);
+  subscribe(slow, "$share/g/t", {.qos = Qos::kExactlyOnce});
+  publish(world, "t", 0, 20, Qos::kExactlyOnce);
+  EXPECT_EQ(consume(slow), numbers(0, 20));
+
+  publish(world, "t", 20, 40, Qos::kExactlyOnce);
+  EXPECT_EQ(slow.take_publishes().size(), 2U);
+  slow.drop();
+  EXPECT_EQ(consume(connect(world, "away", persistent_v5())), numbers(22, 40));
+}
+
 // A persistent session may resume, so it keeps its messages, whether they were sent or not.
 TEST_P(SharedHandOver, leaves_to_an_absent_client_what_its_session_was_given) {
   WorldOptions by_topic = options();

@@ -119,6 +119,9 @@ void SharedGroups::update(const ShareUpdate& update, Instant now) {
       group->members.leave(update.member);
       serve(*group);
       tell_full(*group);
+      if (!group->put_off.empty()) {
+        drain(*group, now);
+      }
       end_if_empty(*group);
       return;
     case Kind::kDisconnected:
@@ -200,7 +203,7 @@ bool SharedGroups::offer(Group& group, Offer offer, PublishLayouts& layouts) {
   }
   // In a cluster, a home has only messages that its members get at QoS 0.
   const bool may_overflow = !counted || needs_.settings.shards.is_clustered;
-  while (!was_refused_by_all(group, offer)) {
+  while (!offer.was_refused_by_all(group.members)) {
     const auto member = choose(group, offer, layouts);
     if (!member) {
       return may_overflow && group.members.connected_count() == 0 &&
@@ -262,9 +265,9 @@ bool SharedGroups::overflow(Group& group, const Offer& offer, PublishLayouts& la
   return true;
 }
 
-bool SharedGroups::was_refused_by_all(const Group& group, const Offer& offer) {
-  return offer.version == group.members.version() &&
-         offer.refusals >= std::max<std::size_t>(1, group.members.connected_count());
+bool SharedGroups::Offer::was_refused_by_all(const routing::SharedGroup& members) const {
+  return version == members.version() &&
+         refusals >= std::max<std::size_t>(1, members.connected_count());
 }
 
 bool SharedGroups::conclude(Group& group, const ShareTarget& target, std::optional<Outcome> outcome,
@@ -281,7 +284,7 @@ bool SharedGroups::conclude(Group& group, const ShareTarget& target, std::option
       needs_.group_storage.assign(group.id, target.kept, needs_.members.client_id(target.member));
       return true;
     case Outcome::kToClaim:
-      claim(target, layouts.message());
+      claim(group, {target, layouts.message()});
       return true;
     case Outcome::kCrowded:
       group.members.set_full(target.member);
@@ -351,7 +354,7 @@ void SharedGroups::take_back(const ShareReturned& returned, Instant now) {
       continue;
     }
     if (returned.is_claimed) {
-      claim(from, message);
+      claim(*group, {from, message});
       continue;
     }
     if (from.is_last_resort) {
@@ -465,6 +468,9 @@ SharedGroups::Waiting SharedGroups::pop(Group& group, Queue queue) {
 }
 
 void SharedGroups::drain(Group& group, Instant now) {
+  if (!group.put_off.empty()) {
+    resume_claims(group, now);
+  }
   while (!group.queue.empty()) {
     const Waiting first = pop(group);  // Pops first, because `offer` may set the message aside.
     if (first.message->expired(now)) {

@@ -114,6 +114,11 @@ class SharedGroups {
     std::uint32_t publisher = 0;
     mqtt::PacketId kept;  // Packet id in the group's session; none if only in memory.
   };
+  // A message that a member gets as soon as the group's shard has removed it.
+  struct Claim {
+    ShareTarget target;
+    mqtt::MessageRef message;
+  };
   struct Group {
     std::uint64_t id = 0;
     TenantId tenant;
@@ -123,6 +128,9 @@ class SharedGroups {
     std::uint32_t durable_members = 0;  // Count reported by shards, connected or not.
     std::uint32_t told_full = 0;        // Number of full members, as the other nodes know it.
     std::deque<Waiting> queue;
+    // These claims wait for their member's credit. Their messages stay in the shard meanwhile, so
+    // the window of the group's session bounds their number.
+    std::vector<Claim> put_off;
     std::deque<Waiting> aside;    // Messages that no connected member may see.
     std::size_t queue_bytes = 0;  // Bytes in `queue` and `aside` together.
     bool has_aside = false;       // True if messages are set aside, here or in the group's shard.
@@ -137,11 +145,8 @@ class SharedGroups {
     bool is_forbidden = false;
     routing::SharedMember last = {};
     std::uint32_t hand_ons = 0;  // As in records::ForNode.
-  };
-  // A message that a member gets as soon as the group's shard has removed it.
-  struct Claim {
-    ShareTarget target;
-    mqtt::MessageRef message;
+
+    [[nodiscard]] bool was_refused_by_all(const routing::SharedGroup& members) const;
   };
 
   [[nodiscard]] Group* find(std::uint64_t id);
@@ -167,7 +172,6 @@ class SharedGroups {
   [[nodiscard]] bool overflow(Group& group, const Offer& offer, PublishLayouts& layouts);
   // Hands on messages that were on their way when the last member at this node left.
   void hand_on_all(const ShareReturned& returned);
-  [[nodiscard]] static bool was_refused_by_all(const Group& group, const Offer& offer);
   // Returns the member to ask next.
   [[nodiscard]] std::optional<routing::SharedMember> choose(Group& group, Offer& offer,
                                                             const PublishLayouts& layouts);
@@ -177,7 +181,11 @@ class SharedGroups {
                               std::optional<Outcome> outcome, PublishLayouts& layouts);
   // Sends the message to a member of another front.
   void mail(const Group& group, const ShareTarget& target, PublishLayouts& layouts);
-  void claim(const ShareTarget& target, mqtt::MessageRef message);
+  // Has the shard remove a message as soon as its member has credit. A crash loses a removed
+  // message, so none may pile up in a session.
+  void claim(Group& group, Claim claim);
+  // Goes on with the claims that were put off. Those of a member that is away return to the queue.
+  void resume_claims(Group& group, Instant now);
   void drop(Group& group, mqtt::PacketId kept, DropReason why);
 
   void wait(Group& group, const Offer& offer, PublishLayouts& layouts);

@@ -1,8 +1,10 @@
 // This part of SharedGroups handles groups whose messages a shard stores because a persistent
 // session is a member.
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
+#include "broker/front/common/mutant.h"
 #include "broker/front/fanout/shared/shared_groups.h"
 #include "broker/front/shards/message_bytes.h"
 
@@ -53,6 +55,7 @@ void SharedGroups::opened(ShardId shard, const records::Opened& opened, Instant 
     return;
   }
   // Messages that waited only in memory go to the shard. The shard resends those it had delivered.
+  group->put_off.clear();
   ask_again(*group);
   for (std::size_t left = group->queue.size(); left > 0; --left) {
     const Waiting waiting = pop(*group);
@@ -87,9 +90,45 @@ void SharedGroups::settled(const ShareSettled& settled) {
   }
 }
 
-void SharedGroups::claim(const ShareTarget& target, mqtt::MessageRef message) {
-  claims_.emplace(++last_claim_, Claim{target, std::move(message)});
-  needs_.group_storage.settle_first(target.group, target.kept, last_claim_);
+void SharedGroups::claim(Group& group, Claim claim) {
+  const routing::SharedMember member = claim.target.member;
+  // The offer has used a credit already, also if the member had none.
+  const bool has_room = group.members.credit_of(member).value_or(-1) >= 0 &&
+                        std::ranges::none_of(group.put_off, [&](const Claim& one) {
+                          return one.target.member == member;
+                        });
+  if (!has_room && !planted(Mutant::kClaimsWithoutCredit)) {
+    group.members.add_credit(member, 1);
+    group.put_off.push_back(std::move(claim));
+    return;
+  }
+  const mqtt::PacketId kept = claim.target.kept;
+  claims_.emplace(++last_claim_, std::move(claim));
+  needs_.group_storage.settle_first(group.id, kept, last_claim_);
+}
+
+void SharedGroups::resume_claims(Group& group, Instant now) {
+  std::vector<Waiting> returned;
+  for (Claim& one : std::exchange(group.put_off, {})) {
+    const ShareTarget& target = one.target;
+    const auto credit = group.members.credit_of(target.member);
+    if (is_stale(target)) {
+      continue;
+    }
+    if (one.message->expired(now)) {
+      drop(group, target.kept, DropReason::kExpired);
+    } else if (!credit) {
+      returned.push_back({std::move(one.message), target.publisher, target.kept});
+    } else if (*credit <= 0) {
+      group.put_off.push_back(std::move(one));
+    } else {
+      group.members.add_credit(target.member, -1);
+      claim(group, std::move(one));
+    }
+  }
+  for (const Waiting& one : std::views::reverse(returned)) {
+    put_back(group, one);
+  }
 }
 
 void SharedGroups::claim_done(std::uint64_t claim, Instant now) {
@@ -108,6 +147,9 @@ void SharedGroups::claim_done(std::uint64_t claim, Instant now) {
   if (!conclude(*group, target, needs_.members.deliver(target, layouts_), layouts_)) {
     // The member has gone meanwhile. No client has seen the message, so it is queued again.
     wait(*group, {.publisher = target.publisher}, layouts_);
+  }
+  if (!group->put_off.empty()) {
+    drain(*group, now);  // A message that the member did not take has given its credit back.
   }
 }
 
