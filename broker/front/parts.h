@@ -111,7 +111,7 @@ struct Front::Parts {
   FrontSettings settings;  // Only bans, revocations, rates, tenants and the node's id change.
   access::Policy policy;   // Replaced as a whole; the parts below refer to this member.
   const Log log;
-  Instant turn_time;  // Calls that can end a connection set it, for what an operator is told.
+  Instant turn_time;  // Calls that can end a connection or a hold set it.
   FrontProbe probe;
   ClientEvents events;
 

@@ -107,7 +107,7 @@ void newest_stored(Parts& parts, std::uint64_t number) {
   for (const ConnectionId id : parts.shards.take_resumable()) {
     if (Connection* connection = parts.connections.find(id)) {
       connection->waits_for_retained = false;
-      parts.wire.effect(ResumeInput{id.index});
+      parts.wire.end_hold(*connection);
     }
   }
 }

@@ -59,6 +59,7 @@ enum class Mutant : std::uint32_t {
   kCursorsRepeat = 759,         // A reader of a history takes a slice for the node's last process.
   kPassesUnsafeOwnWrite = 761,  // A client's own write hides a value from its read, and then fails.
   kClaimsWithoutCredit = 763,   // A shard gives up QoS 2 messages that a clean member cannot take.
+  kHoldCountsAsSilence = 764,   // The keep alive ends a client whose input has just been resumed.
 };
 
 }  // namespace godwit::front

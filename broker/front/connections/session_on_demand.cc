@@ -36,7 +36,7 @@ void SessionOnDemand::entered(SessionSlot& slot, const records::Owned& by) {
   }
   subscriptions_->authorize_again(slot);
   if (std::exchange(slot.connection->waits_for_shards, false)) {
-    wire_->effect(ResumeInput{slot.connection->id.index});
+    wire_->end_hold(*slot.connection);
   }
 }
 

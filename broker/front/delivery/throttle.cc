@@ -222,8 +222,7 @@ void Throttle::resume(Connection& connection, const Seat& seat) {
   slowed_->decrement();
   connection.waits_for_rate = false;
   if (connection.is<Open>()) {
-    connection.last_packet = needs_.now;  // The wait does not count against the keep alive.
-    needs_.wire.effect(ResumeInput{connection.id.index});
+    needs_.wire.end_hold(connection);
   }
 }
 

@@ -1,6 +1,9 @@
 #include "broker/front/delivery/wire.h"
 
+#include <algorithm>
 #include <array>
+
+#include "broker/front/common/mutant.h"
 
 namespace godwit::front {
 
@@ -48,6 +51,13 @@ void Wire::written(Connection& connection, std::size_t count) {
   connection.write_buffer.written(slab_, count);
   output_bytes_ -= count;
   probe_->write_buffer_changed(-static_cast<std::int64_t>(count));
+}
+
+void Wire::end_hold(Connection& connection) {
+  if (connection.is<Open>() && !planted(Mutant::kHoldCountsAsSilence)) {
+    connection.last_packet = std::max(connection.last_packet, *now_);
+  }
+  effect(ResumeInput{connection.id.index});
 }
 
 void Wire::take_back_effects(ConnectionIndex index) {

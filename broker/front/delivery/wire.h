@@ -18,7 +18,8 @@ namespace godwit::front {
 
 class Wire {
  public:
-  explicit Wire(FrontProbe& probe) : probe_(&probe) {}
+  // `now` is the time of the current turn; the caller keeps it up to date.
+  Wire(FrontProbe& probe, const Instant& now) : probe_(&probe), now_(&now) {}
 
   // Encodes a packet for the connection's version and appends it. Returns false and sends nothing
   // if the packet exceeds the client's Maximum Packet Size (MQTT-3.1.2-24).
@@ -61,12 +62,15 @@ class Wire {
   [[nodiscard]] Effects& effects() { return effects_; }
   [[nodiscard]] std::size_t output_bytes() const { return output_bytes_; }
 
+  // Resumes the input after any hold of Connection::is_held_back. The keep alive begins anew, since
+  // the client's packets of that time are still unread.
+  void end_hold(Connection& connection);
   // Lets a connection whose packet was held go on, unless it has ended.
   void resume_after_shards(Connection* connection) {
     if (connection != nullptr && connection->is<Open>()) {
       connection->waits_for_shards = false;
       connection->waits_for_drain = false;
-      effect(ResumeInput{connection->id.index});
+      end_hold(*connection);
     }
   }
 
@@ -82,6 +86,7 @@ class Wire {
   void grew(Connection& connection, std::size_t bytes);
 
   FrontProbe* probe_;
+  const Instant* now_;
   ChunkSlab slab_;
   Bytes scratch_;
   Bytes unsaid_;  // The bytes last discarded for a silenced connection.

@@ -72,7 +72,7 @@ void LargePublishes::sent_ahead(records::ConnectionNumber number, Instant now) {
   publish->since = now;
   if (Connection* connection = needs_.connections.find(publish->connection)) {
     connection->waits_for_shards = false;
-    needs_.wire.effect(ResumeInput{connection->id.index});
+    needs_.wire.end_hold(*connection);
   }
 }
 
@@ -108,7 +108,7 @@ void LargePublishes::advance(Instant now) {
     if (Connection* connection = needs_.connections.find(next.connection)) {
       in_progress_.push_back({next.connection, next.bytes, now, false});
       connection->waits_for_shards = false;
-      needs_.wire.effect(ResumeInput{next.connection.index});
+      needs_.wire.end_hold(*connection);
     }
   }
 }

@@ -24,7 +24,7 @@ void RouteWait::advance(Instant now) {
   for (const ConnectionId& id : std::exchange(waiting_, {})) {
     if (Connection* connection = connections_->find(id)) {
       connection->waits_for_shards = false;
-      wire_->effect(ResumeInput{id.index});
+      wire_->end_hold(*connection);
     }
   }
 }

@@ -87,7 +87,7 @@ void RetainedQuota::tell(const ConnectionId& id, Client& client, bool has_place)
                              {"detail", "the tenant is at its retained_bytes_max"}});
   }
   if (connection != nullptr && std::exchange(connection->waits_for_shards, false)) {
-    needs_.wire.effect(ResumeInput{id.index});
+    needs_.wire.end_hold(*connection);
   }
 }
 

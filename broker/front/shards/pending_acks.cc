@@ -129,7 +129,7 @@ void PendingAcks::part_done(std::uint64_t number) {
     if (line.first == 0 && line.held_back) {  // Resume even if other clients' publishes wait.
       held_back_.erase(connection->id);
       line.held_back = false;
-      wire_->effect(ResumeInput{connection->id.index});
+      wire_->end_hold(*connection);
     }
   } else if (at(number).connection == kAnsweredEarly) {
     bytes_ -= std::exchange(at(number).pending_ack.bytes, kEarlyEntryBytes) - kEarlyEntryBytes;
@@ -154,7 +154,7 @@ void PendingAcks::fanned_out(ConnectionId id, mqtt::Qos qos, mqtt::PacketId pack
   } else {
     confirm(*connection, qos, packet_id);
   }
-  wire_->effect(ResumeInput{id.index});
+  wire_->end_hold(*connection);
 }
 
 void PendingAcks::forget_fanout(Connection& connection) {
@@ -205,7 +205,7 @@ void PendingAcks::resume() {
       continue;
     }
     connection->pending_acks->held_back = false;
-    wire_->effect(ResumeInput{id.index});
+    wire_->end_hold(*connection);
   }
 }
 

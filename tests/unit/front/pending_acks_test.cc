@@ -27,7 +27,8 @@ class PendingAcksTest : public testing::Test {
 
   MetricSheet metrics_;
   FrontProbe probe_{metrics_};
-  Wire wire_{probe_};
+  Instant now_{};
+  Wire wire_{probe_, now_};
   ConnectionTable table_;
   std::array<SessionSlot, 2> slots_;
   Connection& one_ = open(slots_[0]);
@@ -48,6 +49,18 @@ TEST_F(PendingAcksTest, let_nobody_wait_for_what_others_have_published) {
   pending_acks_.part_done(its);
   EXPECT_FALSE(two_.waits_for_disk());
   EXPECT_EQ(pending_acks_.bytes(), 60U);
+}
+
+// The timer of the keep alive may fire before the packets that waited in the socket are read.
+TEST_F(PendingAcksTest, begin_the_keep_alive_anew_when_they_end_a_hold) {
+  one_.keep_alive_seconds = two_.keep_alive_seconds = 2;
+  const std::uint64_t not_held = publish(one_);
+  const std::uint64_t held = publish(two_);
+  now_ += std::chrono::seconds(10);
+  pending_acks_.part_done(not_held);
+  pending_acks_.part_done(held);
+  EXPECT_EQ(keep_alive_deadline(one_), Instant() + std::chrono::seconds(3));
+  EXPECT_EQ(keep_alive_deadline(two_), now_ + std::chrono::seconds(3));
 }
 
 }  // namespace

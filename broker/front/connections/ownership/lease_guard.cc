@@ -67,7 +67,7 @@ void LeaseGuard::resume(Connection& connection) {
   if (connection.is_suspended) {
     connection.is_suspended = false;
     needs_.wire.mark_dirty(connection);
-    needs_.wire.effect(ResumeInput{connection.id.index});
+    needs_.wire.end_hold(connection);
   }
 }
 

@@ -50,7 +50,7 @@ void SubscribeOrder::resume(Connection& connection) {
   if (slot != nullptr && slot->is_durable() &&
       std::exchange(slot->in_shard->is_held_in_order, false)) {
     connection.waits_for_shards = false;
-    wire_->effect(ResumeInput{connection.id.index});
+    wire_->end_hold(connection);
   }
 }
 
