@@ -108,7 +108,7 @@ class Losses {
     const bool is_direct = std::min(floor, message.qos) == 0;
     if ((is_direct ? may_miss_direct(session, message, *period)
                    : may_miss_stored(session, message, *period)) ||
-        outcome_.excuses(Excuse::kRetainedWillWaits, has_left_before(session, message, *period))) {
+        outcome_.excuses(Excuse::kRetainedWillWaits, has_left_queue(session, message, *period))) {
       return;
     }
     outcome_.find(is_direct ? "lost-at-qos-0" : "lost",
@@ -117,15 +117,15 @@ class Losses {
                               message.client().word(0), message.topic));
   }
 
-  // The will was parked for the lost shard of its topic, and the session has unsubscribed since.
-  [[nodiscard]] bool has_left_before(const Session& session, const Message& will,
-                                     Period period) const {
+  // The will was parked for the lost shard of its topic. The session has unsubscribed since, or
+  // lowered its subscription to QoS 0, for which nothing is queued.
+  [[nodiscard]] bool has_left_queue(const Session& session, const Message& will,
+                                    Period period) const {
     return will.is_will && will.retain && period.until != kNever &&
            std::ranges::any_of(history_.troubles, [&](const Trouble& one) {
              return one.kind == Trouble::kNoLeader && one.period.meets({period.until}) &&
                     (one.shards & bit(history_.shard_of(will.topic))) != 0 &&
-                    session.cover(will, {period.from, later(one.period.until, kTransit)}).floor ==
-                        kNoQos;
+                    session.cover(will, {period.from, later(one.period.until, kTransit)}).floor < 1;
            });
   }
 
