@@ -27,6 +27,36 @@ TEST(Retained, stays_cleared) {
   EXPECT_EQ(chronicle.deliver(40, first, kRetainedReader).end(100).count(Invariant::kRetained), 1U);
 }
 
+// MQTT-4.4.0-1: a resumed session gets what it has not acknowledged again, with its packet id.
+TEST(Retained, comes_again_behind_newer_values_only_as_a_resend) {
+  constexpr Topic kValue{TopicKind::kKept, 0};
+  const auto violations = [&](bool duplicate, std::uint16_t packet_id, std::uint32_t connection) {
+    Event kept = message(1, 1, kValue);
+    Event live = message(2, 1, kValue);
+    kept.packet_id = 7;
+    live.packet_id = 8;
+    Event reader{.qos = 1, .node = 1, .client = 1, .connection = 1, .kept_seconds = 60};
+    Chronicle chronicle;
+    chronicle.connect(0, kPublisher).connect(0, reader).publish(10, kept);
+    chronicle.subscribe(20, {.qos = 1, .client = 1, .connection = 1, .topic = kValue});
+    chronicle.publish(40, live).deliver(50, live, reader);
+    reader.retain = true;
+    chronicle.deliver(30, kept, reader);
+    if (connection != reader.connection) {
+      chronicle.close(60, reader);
+      reader.connection = connection;
+      chronicle.connect(70, reader);
+    }
+    reader.duplicate = duplicate;
+    kept.packet_id = packet_id;
+    return chronicle.deliver(80, kept, reader).count(Invariant::kRetained);
+  };
+  EXPECT_EQ(violations(true, 7, 2), 0U);
+  EXPECT_EQ(violations(false, 7, 2), 1U) << "without DUP";
+  EXPECT_EQ(violations(true, 9, 2), 1U) << "under another packet id";
+  EXPECT_EQ(violations(true, 7, 1), 1U) << "on the same connection";
+}
+
 // Returns a history with two messages on a topic with several writers. The arguments say which one
 // a reader gets at the first and at the second node; 0 means none.
 Chronicle tour(std::uint32_t at_first, std::uint32_t at_second) {

@@ -27,6 +27,8 @@ class RetainedRule final : public Rule {
       begin(event);
     } else if (event.what == What::kDelivered && !event.former) {
       check(event, bench);
+      last_use_[{event.client, event.packet_id}] = {event.publisher, event.sequence,
+                                                    event.connection};
     }
   }
 
@@ -47,6 +49,21 @@ class RetainedRule final : public Rule {
     std::uint32_t newest = 0;  // The newest value received since.
     bool has_answer = false;
   };
+
+  // The message that a packet id stood for, and the connection on which it came.
+  struct Use {
+    std::uint16_t publisher = 0;
+    std::uint32_t sequence = 0;
+    std::uint32_t connection = 0;
+  };
+
+  // MQTT-4.4.0-1: the client got this packet before, and its acknowledgement may have been lost.
+  [[nodiscard]] bool is_resend(const Event& event) const {
+    const auto found = last_use_.find({event.client, event.packet_id});
+    return event.duplicate && found != last_use_.end() &&
+           found->second.publisher == event.publisher && found->second.sequence == event.sequence &&
+           found->second.connection < event.connection;
+  }
 
   // No message is expected if the topic was cleared since.
   [[nodiscard]] bool wants_answer(const Topic& topic, const Read& read) const {
@@ -96,6 +113,9 @@ class RetainedRule final : public Rule {
     // Live messages that came meanwhile replace the message that was retained before them.
     const bool is_stale = !read.has_answer && event.value < read.least;
     const bool is_behind = event.retain && event.value < read.newest;
+    if (is_kept && (is_stale || is_behind) && is_resend(event)) {
+      return;
+    }
     if (is_missing) {
       report_nothing(event.client, event.topic, read, bench);
     } else if (is_stale || is_behind) {
@@ -116,7 +136,8 @@ class RetainedRule final : public Rule {
 
   std::map<Topic, std::uint32_t> acknowledged_;  // The newest value.
   std::map<Topic, std::uint32_t> cleared_;       // The newest value that cleared the topic.
-  std::map<std::pair<std::uint16_t, Topic>, Read> reads_;  // By client.
+  std::map<std::pair<std::uint16_t, Topic>, Read> reads_;            // By client.
+  std::map<std::pair<std::uint16_t, std::uint16_t>, Use> last_use_;  // By client and packet id.
 };
 
 }  // namespace
