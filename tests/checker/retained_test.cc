@@ -27,7 +27,7 @@ TEST(Retained, stays_cleared) {
   EXPECT_EQ(chronicle.deliver(40, first, kRetainedReader).end(100).count(Invariant::kRetained), 1U);
 }
 
-// MQTT-4.4.0-1: a resumed session gets what it has not acknowledged again, with its packet id.
+// A resumed session gets what it has not acknowledged again, with its packet id.
 TEST(Retained, comes_again_behind_newer_values_only_as_a_resend) {
   constexpr Topic kValue{TopicKind::kKept, 0};
   const auto violations = [&](bool duplicate, std::uint16_t packet_id, std::uint32_t connection) {
