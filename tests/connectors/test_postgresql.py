@@ -23,6 +23,7 @@ class PostgresqlTest(ConnectorTest):
     """All tests share one server. Each begins with the tables of the page."""
 
     server = None
+    order_of_rows = "xmin::text::bigint, ctid"
 
     def setUp(self):
         if self.server is None:
@@ -59,7 +60,7 @@ class PostgresqlTest(ConnectorTest):
         self.command("ctl", "connectors", "resume", "db")
 
     def numbers(self, table="readings"):
-        return [row[0] for row in self.server.rows(f"select value->'n' from {table} order by xmin::text::bigint, ctid")]
+        return [row[0] for row in self.server.rows(f"select value->'n' from {table} order by {self.order_of_rows}")]
 
     def expect(self, numbers, table="readings"):
         """The last number is written last, so any repeat of another is there by then."""

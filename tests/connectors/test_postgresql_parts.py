@@ -12,8 +12,12 @@ ROWS = 20_000
 
 
 class Parts(test_postgresql.PostgresqlTest):
+    # Among several writers, a later row of a transaction may get an earlier page.
+    order_of_rows = "place"
+
     def start_with_backlog(self, nodes):
-        self.sql("drop table readings; create table readings (id text, value jsonb); grant all on readings to godwit")
+        self.sql("drop table readings; create table readings (id text, value jsonb, place bigint generated always as identity);"
+                 "grant all on readings to godwit")
         self.godwit = self.start_godwit(self.config(parts=6, batch_messages_max=20, messages_per_second_max=2000), nodes)
         self.godwit.expect_status("db", state="running", is_subscribed=True, parts=6)
         self.godwit.ctl("connectors", "pause", "db")
