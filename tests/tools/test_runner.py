@@ -184,6 +184,18 @@ class Order(CopyOfDev):
                   stage("b", 'builds = ["y"]', 'checks.one = "test -e y"', lane="computes"))
         self.assert_passes(self.dev_test(), "5 passed, 0 failed, 0 skipped")
 
+    def test_a_module_that_runs_alone_waits_for_the_last_lane_too(self):
+        for name, others in (("test_a", ["z"]), ("test_b", ["test_a", "z"])):
+            self.module(name, f"""
+                class A(unittest.TestCase):
+                    def test_follows(self):
+                        self.assertEqual(sorted(os.listdir("ended")), {others})
+                        os.mkdir("ended/{name}")
+                """)
+        self.plan(stage("a", 'python = ["test_*"]', 'alone = ["test_a", "test_b"]'),
+                  stage("z", 'checks.one = "mkdir -p ended/z"', lane="last"))
+        self.assert_passes(self.dev_test("--jobs", "4"), "3 passed, 0 failed, 0 skipped")
+
     def test_an_interrupt_ends_the_jobs(self):
         self.plan(stage("a", 'checks.one = "echo $$ >meeting; exec sleep 600"'))
         with subprocess.Popen([self.dev, "test"], stdout=subprocess.DEVNULL, stderr=subprocess.PIPE) as dev:

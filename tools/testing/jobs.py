@@ -62,7 +62,8 @@ def of_build(top: pathlib.Path, build: Build) -> Job:
 def _of_module(top: pathlib.Path, stage: Stage, module: Module) -> Job:
     report = file_of(top, stage.name, module.name, ".json")
     command = [sys.executable, str(RUN_MODULE), str(report), module.path, module.only, *module.without]
-    lane = Lane.LAST if module.name in stage.last else stage.lane
+    lanes = dict.fromkeys(stage.last, Lane.LAST) | dict.fromkeys(stage.alone, Lane.ALONE)
+    lane = lanes.get(module.name, stage.lane)
     return Job(stage.name, module.name, lane, command, top, {}, lambda: reports.read(report))
 
 

@@ -20,6 +20,7 @@ class Lane(enum.Enum):
     COMPUTES = "computes"  # One for each processor, at low priority, because no real clock matters.
     WAITS = "waits"  # Several for each processor, because they mostly wait for programs and timers.
     LAST = "last"  # One for each processor, after all others, because they judge times.
+    ALONE = "alone"  # One at a time, at the very end, because they need the whole machine.
 
 
 @dataclass(frozen=True)
@@ -45,6 +46,7 @@ class Stage:
     python: list[str] = field(default_factory=list)
     python_again: list[str] = field(default_factory=list)
     last: list[str] = field(default_factory=list)
+    alone: list[str] = field(default_factory=list)
     jobs_from: str = ""
 
 

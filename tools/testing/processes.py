@@ -15,7 +15,9 @@ from testing.plan import Lane
 WAITING_JOBS_A_PROCESSOR = 4
 # Jobs without a real clock get a tenth of the share of the others, and so never starve.
 LOW_PRIORITY = 10
-JOB_SECONDS_MAX = {Lane.BUILDS: 7200, Lane.COMPUTES: 7200, Lane.WAITS: 1200, Lane.LAST: 1200}
+JOB_SECONDS_MAX = {Lane.BUILDS: 7200, Lane.COMPUTES: 7200, Lane.WAITS: 1200, Lane.LAST: 1200, Lane.ALONE: 1200}
+# A job starts when no job of an earlier phase is left. The other lanes share phase 0.
+PHASES = {Lane.LAST: 1, Lane.ALONE: 2}
 SECONDS_TO_END = 10
 
 
@@ -57,7 +59,7 @@ class Lanes:
 
     def __init__(self, top: pathlib.Path, processors: int, rank: Callable[[Job], int]) -> None:
         self._top, self._rank = top, rank
-        self._room = {Lane.BUILDS: 1, Lane.COMPUTES: processors, Lane.LAST: processors,
+        self._room = {Lane.BUILDS: 1, Lane.COMPUTES: processors, Lane.LAST: processors, Lane.ALONE: 1,
                       Lane.WAITS: WAITING_JOBS_A_PROCESSOR * processors}
         self._queued: list[Job] = []
         self._running: dict[int, _Running] = {}
@@ -92,7 +94,8 @@ class Lanes:
 
     def _has_room_for(self, job: Job) -> bool:
         lanes = [running.job.lane for running in self._running.values()]
-        if job.lane is Lane.LAST and {*lanes, *(other.lane for other in self._queued)} != {Lane.LAST}:
+        open_lanes = {*lanes, *(other.lane for other in self._queued)}
+        if any(PHASES.get(lane, 0) < PHASES.get(job.lane, 0) for lane in open_lanes):
             return False
         return lanes.count(job.lane) < self._room[job.lane]
 
