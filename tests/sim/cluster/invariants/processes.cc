@@ -81,9 +81,11 @@ std::string ProcessInvariants::look(const Machine& machine) {
   if (is_edge(self.node) && edges_.emplace(self.node, self.process).first->second != self.process) {
     return fmt::format("two processes have had the id {}", self.node.value());
   }
-  if (const Bits routes = routes_for(machine, "lasting"); routes != 0) {
-    seen.route_to = ShardId(static_cast<std::uint16_t>(std::countr_zero(routes)));
-  } else if (seen.route_to && relies_on_routes(machine, *seen.route_to)) {
+  // A route that any other topic has too comes from a wildcard, whose subscriber may leave.
+  const Bits routes = routes_for(machine, "lasting");
+  if (const Bits own = routes == 0 ? 0 : routes & ~routes_for(machine, "other"); own != 0) {
+    seen.route_to = ShardId(static_cast<std::uint16_t>(std::countr_zero(own)));
+  } else if (routes == 0 && seen.route_to && relies_on_routes(machine, *seen.route_to)) {
     return "its fronts have lost a route";
   }
   return look_at_down_shards(machine) +
