@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "broker/shard_server/peers/incoming_snapshots.h"
@@ -18,6 +19,8 @@ constexpr Duration kViewInterval = std::chrono::milliseconds(20);
 constexpr Duration kHolderPatience = std::chrono::seconds(20);
 // A holder may have to load a large shard before it answers.
 constexpr Duration kFetchPatience = std::chrono::minutes(5);
+// A question is repeated after this silence. Each further wait is twice as long.
+constexpr Duration kFirstAnswerPatience = std::chrono::seconds(5);
 // A question is repeated for so long while the streams to a holder are down.
 constexpr Duration kFetchRepeatTime = std::chrono::seconds(5);
 constexpr Duration kFetchRepeatInterval = std::chrono::milliseconds(250);
@@ -59,16 +62,28 @@ std::map<NodeId, std::string> BackupGatherer::ask_all(std::vector<Holder>& nodes
   return answers;
 }
 
+// An answer travels on the streams that the holder has opened. It can get lost while those of this
+// node stay up, and only silence shows that.
 Result<std::string> BackupGatherer::ask_patiently(const Holder& node, const std::string& question) {
-  const Instant until = port_.now() + kFetchRepeatTime;
+  const Instant deadline = port_.now() + kFetchPatience;
+  Instant until = deadline;
+  Duration patience = kFirstAnswerPatience;
   while (true) {
-    if (auto answers = port_.ask({&node, 1}, question, kFetchPatience); !answers.empty()) {
+    const Instant asked = port_.now();
+    patience = std::min(patience, deadline - asked);
+    if (auto answers = port_.ask({&node, 1}, question, patience); !answers.empty()) {
       std::string& answer = answers.begin()->second;
       if (is_answer_of_kind(answer, BackupAnswerKind::kPart) ||
           is_answer_of_kind(answer, BackupAnswerKind::kLastPart)) {
         return std::move(answer);
       }
       return fail(Error{answer.erase(0, 1)});
+    }
+    if (port_.now() >= asked + patience) {
+      patience *= 2;
+      until = deadline;
+    } else {
+      until = std::min(until, port_.now() + kFetchRepeatTime);
     }
     if (port_.now() >= until || !port_.wait(kFetchRepeatInterval)) {
       return fail(Error{"it no longer answers"});
@@ -154,7 +169,11 @@ Result<BackupGatherer::Offers> BackupGatherer::take_views() {
   }
 }
 
-Result<LaneHistory> BackupGatherer::choose_source(ShardId shard, std::span<const Holder> offers) {
+Result<LaneHistory> BackupGatherer::choose_source(ShardId shard, std::vector<Holder> offers,
+                                                  std::set<NodeId>& failed) {
+  // A node that has died would otherwise be waited for once for each of its shards.
+  std::ranges::stable_partition(offers,
+                                [&](const Holder& node) { return !failed.contains(node.id); });
   Error why;
   for (const Holder& node : offers) {
     const auto bytes = fetch(node, {Kind::kLanes, shard});
@@ -162,6 +181,7 @@ Result<LaneHistory> BackupGatherer::choose_source(ShardId shard, std::span<const
       sources_.push_back(node);
       return *std::move(history);
     }
+    failed.insert(node.id);
     why = bytes ? Error{"the answer of " + node.name + " cannot be read"} : bytes.error();
   }
   return fail(std::move(why));
@@ -170,9 +190,10 @@ Result<LaneHistory> BackupGatherer::choose_source(ShardId shard, std::span<const
 Result<void> BackupGatherer::find_cut(const Offers& offers) {
   sources_.clear();
   std::vector<LaneHistory> histories;
+  std::set<NodeId> failed;
   std::size_t steps = 0;
   for (std::uint16_t shard = 0; shard < shard_count_; ++shard) {
-    auto history = choose_source(ShardId(shard), offers[shard]);
+    auto history = choose_source(ShardId(shard), offers[shard], failed);
     if (!history) {
       return fail(std::move(history.error()));
     }

@@ -6,6 +6,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -33,7 +34,8 @@ class BackupGatherer {
     [[nodiscard]] virtual Instant now() const = 0;
     // Returns the storage nodes. The first that has a shard is asked for it.
     [[nodiscard]] virtual std::vector<Holder> holders() const = 0;
-    // Asks all nodes at once, and returns the answers that come in time.
+    // Asks all nodes at once, and returns the answers that come in time. It does not wait for a
+    // node to which the streams are down.
     virtual std::map<NodeId, std::string> ask(std::span<const Holder> nodes,
                                               const std::string& question, Duration patience) = 0;
     // Fails if the backup has been given up.
@@ -63,7 +65,9 @@ class BackupGatherer {
   [[nodiscard]] Result<Bytes> fetch(const Holder& node, const BackupQuestion& question);
 
   [[nodiscard]] Result<Offers> take_views();
-  [[nodiscard]] Result<LaneHistory> choose_source(ShardId shard, std::span<const Holder> offers);
+  // Asks the nodes in `failed` last, and adds those that fail now.
+  [[nodiscard]] Result<LaneHistory> choose_source(ShardId shard, std::vector<Holder> offers,
+                                                  std::set<NodeId>& failed);
   [[nodiscard]] Result<void> find_cut(const Offers& offers);
   [[nodiscard]] Result<Bytes> next_chunk();
   [[nodiscard]] Result<std::optional<Bytes>> next_piece();

@@ -3,15 +3,20 @@
 import concurrent.futures
 import contextlib
 import os
+import random
 import signal
+import subprocess
 import threading
 import unittest
 
 from backups import LONG_QUEUES, BackupTest
+from checker.links import Way
+from checker.relay import Relay
 from kit import mqtt_packets as mqtt
-from kit.broker import run
-from kit.members import KEPT, Data
+from kit.broker import DEADLINE_SECONDS, program, run
+from kit.members import KEPT, Data, with_settings
 from kit.raw_client import RawClient
+from kit.reserved_ports import HOST, reserve_ports
 from kit.spread import MOVES_SECONDS, replicas_held
 
 IMAGE = os.urandom(300_000)
@@ -92,6 +97,58 @@ class FourNodes(SpreadTest):
         self.expect(self.back_up(asked, *stopped, "--accept-empty-shards"), 0, "has nothing of shard")
         self.expect(self.back_up(asked, *stopped, "--with", str(others[0].folder), "--with", str(others[1].folder)), 0)
         self.check(self.restored(1, settings=LONG_QUEUES), acknowledged)
+
+
+class Entrance(Relay):
+    """Passes the connections that other nodes open to one node. Those that it opens itself go around."""
+
+    is_closed = False
+
+    def ways(self, from_port, to):
+        return Way(random.Random(0)), Way(random.Random(0))
+
+    async def _connect(self, reader, writer, to):
+        if self.is_closed:
+            writer.close()
+        else:
+            await super()._connect(reader, writer, to)
+
+    def close(self):
+        async def reset_all():
+            self.is_closed = True
+            for joint in self.joints:
+                joint.reset()
+
+        self._do(reset_all())
+
+
+class LostAnswers(BackupTest):
+    def test_are_asked_for_again_although_the_streams_of_the_gatherer_stay_up(self):
+        nodes = self.make_nodes(count=4)
+        entrances = {}
+        for node in nodes:
+            [bound] = reserve_ports(1)
+            node.command = with_settings(node.command, {"cluster.bind": f"{HOST}:{bound}"})
+            entrances[node] = self.enterContext(Entrance({node.ports.cluster: bound}))
+        self.start(*nodes)
+        self.spread(*nodes)
+        asked = min(nodes, key=lambda node: replicas_held(nodes[0])[node.address])
+        with RawClient(asked.ports.mqtt) as publisher:
+            publisher.connect("publisher")
+            for number in range(100):  # The gatherer runs at most 9 MiB ahead of the command.
+                self.assertEqual(publisher.publish(f"image/{number}", os.urandom(len(IMAGE)), 1, retain=True), 0)
+
+        pool = self.enterContext(concurrent.futures.ThreadPoolExecutor(1))
+        command = self.enterContext(subprocess.Popen([program(), "backup", "-", "--directory", asked.folder],
+                                                     stdout=subprocess.PIPE, stderr=subprocess.PIPE))
+        self.addCleanup(command.kill)
+        command.stdout.read(2 * len(IMAGE))  # The cut has been chosen.
+        entrances[asked].close()
+        rest = pool.submit(command.stdout.read)
+        self.assertIn(b"so far", next(line for line in command.stderr if b"reads its shards" not in line))
+        entrances[asked].is_closed = False
+        rest.result(DEADLINE_SECONDS)
+        self.assertEqual(command.wait(), 0, command.stderr.read())
 
 
 class FiveCopies(SpreadTest):

@@ -23,6 +23,7 @@ constexpr std::uint16_t kSpreadShards = 3;
 constexpr std::uint16_t kDividedShards = 12;
 constexpr std::size_t kSpreadClients = 12;
 constexpr BackupHeader kSpreadHeader{.shard_count = kSpreadShards, .is_clustered = true};
+constexpr NodeId kDyingHolder(9);  // It offers every shard, and then cannot be reached.
 
 // The node with the id n + 1 has the only replica of shard n. It applies each entry at once.
 struct HoldingNode {
@@ -70,17 +71,24 @@ struct HoldingNode {
 class SpreadBackupTest : public testing::Test, public BackupGatherer::Port {
  public:
   [[nodiscard]] Instant now() const override { return now_; }
-  [[nodiscard]] std::vector<BackupGatherer::Holder> holders() const override {
-    return {{NodeId(1), "one"}, {NodeId(2), "two"}, {NodeId(3), "three"}};
-  }
+  [[nodiscard]] std::vector<BackupGatherer::Holder> holders() const override { return holders_; }
   std::map<NodeId, std::string> ask(std::span<const BackupGatherer::Holder> nodes,
-                                    const std::string& question, Duration /*patience*/) override {
+                                    const std::string& question, Duration patience) override {
     std::map<NodeId, std::string> answers;
     for (const BackupGatherer::Holder& one : nodes) {
-      before_answer_(decode_question(question).value());
-      if (HoldingNode& node = nodes_[one.id.value() - 1]; node.is_up) {
+      const BackupQuestion asked = decode_question(question).value();
+      before_answer_(asked);
+      if (one.id == kDyingHolder) {
+        if (asked.kind <= BackupQuestion::Kind::kFollow) {
+          answers[one.id] = std::string("\1\0\0\0\1\0\2", 7);
+        }
+      } else if (HoldingNode& node = nodes_[one.id.value() - 1]; node.is_up) {
         answers[one.id] = node.holder.answer(question, now_);
       }
+    }
+    if (const Duration silence = std::exchange(silence_, {}); silence > Duration()) {
+      now_ += std::min(silence, patience);
+      answers.clear();
     }
     if (loses_answers_ && nodes.size() == 1 && random_() % 3 == 0) {
       answers.clear();
@@ -216,7 +224,10 @@ class SpreadBackupTest : public testing::Test, public BackupGatherer::Port {
   std::minstd_rand random_;
   std::deque<HoldingNode> nodes_;
   std::uint16_t published_ = 0;
+  std::vector<BackupGatherer::Holder> holders_{
+      {NodeId(1), "one"}, {NodeId(2), "two"}, {NodeId(3), "three"}};
   bool loses_answers_ = false;
+  Duration silence_{};  // The next call gets no answer, and its streams break after this time.
   std::function<void(const BackupQuestion&)> before_answer_ = [](const BackupQuestion&) {};
 };
 
@@ -263,6 +274,48 @@ TEST_F(SpreadBackupTest, repeats_questions_for_the_parts_of_a_long_answer) {
   publish({.payload = Bytes(2 * kBackupPartBytesMax)});
   loses_answers_ = true;
   expect_whole_backup();
+}
+
+TEST_F(SpreadBackupTest, soon_repeats_a_question_whose_answer_is_lost_without_notice) {
+  for (const auto kind : {BackupQuestion::Kind::kLanes, BackupQuestion::Kind::kChunk}) {
+    bool loses = true;
+    before_answer_ = [&](const BackupQuestion& question) {
+      silence_ = question.kind == kind && std::exchange(loses, false) ? Duration::max() : silence_;
+    };
+    const Instant began = now_;
+    expect_whole_backup();
+    EXPECT_LT(now_ - began, std::chrono::seconds(6));
+  }
+}
+
+TEST_F(SpreadBackupTest, repeats_a_question_if_the_streams_break_after_a_long_wait) {
+  std::deque<Duration> silences{Duration::max(), std::chrono::seconds(8)};
+  before_answer_ = [&](const BackupQuestion& question) {
+    if (question.kind == BackupQuestion::Kind::kOpen && !silences.empty()) {
+      silence_ = silences.front();
+      silences.pop_front();
+    }
+  };
+  expect_whole_backup();
+}
+
+TEST_F(SpreadBackupTest, asks_a_silent_holder_a_few_times_and_fails_after_five_minutes) {
+  int times = 0;
+  before_answer_ = [&](const BackupQuestion& question) {
+    if (question.kind == BackupQuestion::Kind::kOpen) {
+      silence_ = Duration::max();
+      ++times;
+    }
+  };
+  expect_failure("one cannot give shard 0: it no longer answers");
+  EXPECT_EQ(now_ - Instant(), std::chrono::minutes(5));
+  EXPECT_EQ(times, 6);
+}
+
+TEST_F(SpreadBackupTest, waits_only_once_for_a_holder_that_has_died_with_many_shards) {
+  holders_.insert(holders_.begin(), {kDyingHolder, "dying"});
+  expect_whole_backup();
+  EXPECT_LT(now_ - Instant(), std::chrono::seconds(6));
 }
 
 TEST_F(SpreadBackupTest, fails_and_names_the_shards_without_a_current_replica) {
