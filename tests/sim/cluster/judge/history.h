@@ -185,6 +185,8 @@ struct History {
   [[nodiscard]] bool is_below_level_4(Instant time) const {
     return plan.room > 1 && time < level_4_since;
   }
+  // Without a fault, a message whose publisher does not wait leaves its lane within this time.
+  [[nodiscard]] Duration lane_time() const { return (plan.line.has("tight") ? 20 : 2) * kTransit; }
   // Returns whether the message had an early PUBACK from a process that may have ended with it.
   [[nodiscard]] bool may_end_with_process(const Message& message, Period period) const;
   [[nodiscard]] std::size_t shard_of(std::string_view name) const;

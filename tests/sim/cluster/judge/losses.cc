@@ -10,8 +10,8 @@ namespace godwit::cluster_sim {
 
 namespace {
 
-// So long a message whose publisher does not wait may stay behind others in its lane.
-constexpr Duration kLaneBacklog = 5 * kTransit;
+// An early PUBACK may precede the commit by so much, also without tight limits.
+constexpr Duration kEarlyAnswerLead = 5 * kTransit;
 
 std::set<const Message*> live_in(const std::vector<Arrival>& arrivals) {
   std::set<const Message*> all;
@@ -80,7 +80,7 @@ class Losses {
     if (!message.is_will) {
       Period period{message.sent(), message.completed};
       if (message.is_answered_early()) {
-        period.until = later(period.until, kLaneBacklog);
+        period.until = later(period.until, std::max(history_.lane_time(), kEarlyAnswerLead));
         period.until = history_.feels(Trouble::kFault, period) ? kNever : period.until;
       }
       return std::min(message.taken, message.completed) == kNever ? std::nullopt
@@ -275,8 +275,7 @@ class Losses {
 
   // A message is committed soon unless there is trouble, and no later fault may lose it.
   void judge_queued_qos0(const Connector& connector, const Message& message) {
-    const Duration lane = history_.plan.line.has("tight") ? kLaneBacklog : 2 * kTransit;
-    const Period way{message.sent(), later(message.completed, lane)};
+    const Period way{message.sent(), later(message.completed, history_.lane_time())};
     if (message.completed == kNever || message.sent() < connector.subscribed || message.is_will ||
         message.expires || message.removes || !reads_letters(message) ||
         history_.feels(Trouble::kFault | Trouble::kNoLeader | Trouble::kFullDisk, way)) {

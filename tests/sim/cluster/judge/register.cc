@@ -21,8 +21,7 @@ void Register::add(const History& history, const Message& message) {
     writes_.push_back({&message, nullptr, {message.sent()}});
   } else if (message.qos == 0) {
     // It is stored a moment later, and without room it removes the previous one (MQTT311-3.3.1-7).
-    const int transits = history.plan.line.has("tight") ? 20 : 2;  // A lane may have a backlog.
-    const Period period{message.sent(), later(message.completed, transits * kTransit)};
+    const Period period{message.sent(), later(message.completed, history.lane_time())};
     const bool lacks_room = history.plan.line.has("retained") || history.plan.line.has("narrow") ||
                             history.feels(Trouble::kFullDisk, period);
     const bool is_sure = period.until != kNever && !history.feels(Trouble::kFault, period);
