@@ -45,6 +45,12 @@ def with_settings(command, settings):
     return words
 
 
+def make_room_for_relay(node):
+    """Lets the node listen at a new port, `cluster_bind`, so that a relay can take the port that the others call."""
+    [node.ports.cluster_bind] = reserve_ports(1)
+    node.command = with_settings(node.command, {"cluster.bind": f"{HOST}:{node.ports.cluster_bind}"})
+
+
 def alone(command):
     """Returns the command of a node without the options of its cluster."""
     gone = {at + shift for at, word in enumerate(command) if word.startswith("cluster.") for shift in (-1, 0)}

@@ -14,9 +14,8 @@ from checker.links import Way
 from checker.relay import Relay
 from kit import mqtt_packets as mqtt
 from kit.broker import DEADLINE_SECONDS, program, run
-from kit.members import KEPT, Data, with_settings
+from kit.members import KEPT, Data, make_room_for_relay
 from kit.raw_client import RawClient
-from kit.reserved_ports import HOST, reserve_ports
 from kit.spread import MOVES_SECONDS, replicas_held
 
 IMAGE = os.urandom(300_000)
@@ -127,9 +126,8 @@ class LostAnswers(BackupTest):
         nodes = self.make_nodes(count=4)
         entrances = {}
         for node in nodes:
-            [bound] = reserve_ports(1)
-            node.command = with_settings(node.command, {"cluster.bind": f"{HOST}:{bound}"})
-            entrances[node] = self.enterContext(Entrance({node.ports.cluster: bound}))
+            make_room_for_relay(node)
+            entrances[node] = self.enterContext(Entrance({node.ports.cluster: node.ports.cluster_bind}))
         self.start(*nodes)
         self.spread(*nodes)
         asked = min(nodes, key=lambda node: replicas_held(nodes[0])[node.address])

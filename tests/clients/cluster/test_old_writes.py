@@ -8,10 +8,9 @@ import unittest
 from checker.links import Links
 from kit import mqtt_packets as mqtt
 from kit.administration import AdminOfCluster
-from kit.members import KEPT, with_settings
+from kit.members import KEPT, make_room_for_relay
 from kit.races import SESSIONS, TRIALS, WithScreens, batches, catch_up, finish_publishes
 from kit.raw_client import Closed
-from kit.reserved_ports import HOST, reserve_ports
 
 BATCH = 5
 GAP_SECONDS = 0.001
@@ -105,8 +104,7 @@ class HeldLinks(WithScreens, AdminOfCluster):
     def start_behind_links(self):
         nodes = self.make_steered()
         for node in nodes:
-            [node.ports.cluster_bind] = reserve_ports(1)
-            node.command = with_settings(node.command, {"cluster.bind": f"{HOST}:{node.ports.cluster_bind}"})
+            make_room_for_relay(node)
         links = self.enterContext(Links(nodes, seed=1))
         self.start(*nodes)
         self.wait_until_even(*nodes)
