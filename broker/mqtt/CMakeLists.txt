@@ -10,7 +10,8 @@ add_room(mqtt
           codec/cursor.h codec/decoder.h codec/encoder.h codec/packet.h codec/packet_writer.h
           codec/properties.h codec/publish_parts.h codec/read_fields.h codec/subscription_byte.h codec/writer.h
           codec/encode/tailored_publish.h
-          text/connector_names.h text/connector_terms.h text/gateway_names.h text/user_name.h
+          text/connector_names.h text/connector_terms.h text/gateway_names.h text/gateway_terms.h
+          text/user_name.h
           text/history.h text/part.h text/queue_prefix.h text/tenant_names.h text/topic.h text/topic_fault.h text/utf8.h
           types/error.h types/limits.h types/property.h types/reason_code.h types/share_strategy.h
           types/types.h

@@ -233,6 +233,7 @@ class Stage final : private Port {
       .codec = {.maximum_packet_size = 200, .topic_levels_max = 32, .user_properties_max = 6},
       .client_id_bytes_max = 48};
   Counters counters_;
+  VisitLines lines_;
   Instant now_;
   std::map<MqttId, Bytes> answers_;
   std::vector<std::pair<MqttId, std::string>> questions_;
@@ -243,7 +244,7 @@ class Stage final : private Port {
   std::uint16_t last_packet_ = 0;
   std::uint8_t code_ = 0;
   bool is_silent_ = false;
-  Connection connection_{settings_, counters_, *this, {"1", "ann"}, now_};
+  Connection connection_{settings_, counters_, lines_, *this, {"1", "ann"}, now_};
 };
 
 }  // namespace

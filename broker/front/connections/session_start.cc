@@ -7,6 +7,8 @@
 #include "broker/front/state/connector_peer.h"
 #include "broker/mqtt/text/connector_names.h"
 #include "broker/mqtt/text/connector_terms.h"
+#include "broker/mqtt/text/gateway_terms.h"
+#include "broker/mqtt/text/tenant_names.h"
 #include "broker/session/facts.h"
 
 namespace godwit::front {
@@ -14,6 +16,13 @@ namespace godwit::front {
 using mqtt::PropertyId;
 
 namespace {
+
+std::string fingerprint_of(const PendingConnect& connect, HashKey key) {
+  std::string text(mqtt::tenant_of(connect.key.client_id.view()));
+  text.append(1, '\0').append(connect.principal.user_name.view());  // No name has this character.
+  text.append(1, '\0').append(connect.principal.grant.encoded());
+  return std::to_string(session::hash_of(key, connect.key.tenant, text));
+}
 
 void note_login(Connection& connection, const PendingConnect& connect) {
   const access::LoginEnd& end = connect.login_end;
@@ -184,6 +193,10 @@ bool SessionStart::send_connack(Connection& connection, const PendingConnect& co
   }
   if (connection.is_local && !connect.principal.grant.empty()) {
     writer.pair(kProvenUserProperty, connect.principal.user_name.view());
+  }
+  if (connection.is_local && own_id_of(connect).starts_with(mqtt::kAmqpClientPrefix)) {
+    writer.pair(mqtt::kPrincipalTerm,
+                fingerprint_of(connect, needs_.settings.shards.placement_key));
   }
   if (connect.client_id_assigned) {
     writer.text(PropertyId::kAssignedClientIdentifier, own_id_of(connect));

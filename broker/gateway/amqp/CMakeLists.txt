@@ -1,5 +1,5 @@
 add_room(amqp
-  SOURCES connection.cc translator.cc
+  SOURCES connection.cc translator.cc common/visit_lines.cc
           links/keepers.cc links/keeping.cc links/link.cc links/lookup_link.cc links/publisher.cc
           links/receiver_link.cc links/sender_link.cc links/stored_session.cc
           links/subscription.cc links/uplink.cc
@@ -7,6 +7,7 @@ add_room(amqp
           wire/sasl.cc wire/value.cc
   HEADERS connection.h translator.h
           common/counters.h common/port.h common/refusal.h common/settings.h
+          common/visit_lines.h
           links/clearance.h links/context.h links/keepers.h links/keeping.h links/link.h
           links/lookup_link.h links/publisher.h links/receiver_link.h links/sender_link.h
           links/stored_session.h links/subscription.h links/uplink.h

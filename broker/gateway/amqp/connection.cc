@@ -6,9 +6,10 @@
 
 namespace godwit::amqp {
 
-Connection::Connection(const Settings& settings, Counters& counters, Port& port, Origin origin,
-                       Instant now)
-    : translator_(std::make_unique<Translator>(settings, counters, port, std::move(origin), now)) {}
+Connection::Connection(const Settings& settings, Counters& counters, VisitLines& lines, Port& port,
+                       Origin origin, Instant now)
+    : translator_(
+          std::make_unique<Translator>(settings, counters, lines, port, std::move(origin), now)) {}
 
 Connection::~Connection() = default;
 

@@ -18,6 +18,7 @@
 #include "broker/gateway/amqp/common/counters.h"
 #include "broker/gateway/amqp/common/port.h"
 #include "broker/gateway/amqp/common/settings.h"
+#include "broker/gateway/amqp/common/visit_lines.h"
 
 namespace godwit::amqp {
 
@@ -32,8 +33,9 @@ class Translator;
 
 class Connection {
  public:
-  // The settings, the counters and the port must outlive the connection.
-  Connection(const Settings& settings, Counters& counters, Port& port, Origin origin, Instant now);
+  // The settings, the counters, the lines and the port must outlive the connection.
+  Connection(const Settings& settings, Counters& counters, VisitLines& lines, Port& port,
+             Origin origin, Instant now);
   // The destructor does not call the port. The host closes the MQTT connections that are left.
   ~Connection();
 

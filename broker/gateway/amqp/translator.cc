@@ -26,8 +26,8 @@ bool is_stranded(pn_link_t* link) {
 
 }  // namespace
 
-Translator::Translator(const Settings& settings, Counters& counters, Port& port, Origin origin,
-                       Instant now)
+Translator::Translator(const Settings& settings, Counters& counters, VisitLines& lines, Port& port,
+                       Origin origin, Instant now)
     : context_{.settings = settings,
                .counters = counters,
                .port = port,
@@ -36,6 +36,7 @@ Translator::Translator(const Settings& settings, Counters& counters, Port& port,
                .client_id = std::string(kClientPrefix) + origin.unique_name,
                .certificate_name = std::move(origin.certificate_name)},
       gate_(std::size_t{2} * settings.links_max),
+      keepers_(context_, lines),
       open_by_(now + Limits::kLogin),
       heard_at_(now) {
   context_.deadline = open_by_;
@@ -349,6 +350,7 @@ void Translator::finish() {
     context_.uplinks.begin()->second->close();
   }
   links_.clear();
+  keepers_.stop();
   context_.deadline = kNever;
   if (gate_.phase() == Gate::Phase::kAny) {
     if (refusal_) {

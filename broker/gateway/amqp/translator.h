@@ -18,7 +18,8 @@ namespace godwit::amqp {
 
 class Translator {
  public:
-  Translator(const Settings& settings, Counters& counters, Port& port, Origin origin, Instant now);
+  Translator(const Settings& settings, Counters& counters, VisitLines& lines, Port& port,
+             Origin origin, Instant now);
 
   // Does a round's work, with these new bytes of the client.
   void advance(Instant now, ByteView bytes = {});
@@ -51,7 +52,7 @@ class Translator {
   Context context_;
   Gate gate_;
   std::optional<Sasl> sasl_;
-  Keepers keepers_{context_};
+  Keepers keepers_;
   std::optional<Publisher> publisher_;
   std::vector<std::unique_ptr<Link>> links_;
   Bytes input_;

@@ -189,14 +189,20 @@ class ThreeNodes(JmsTest):
         self.assertEqual(take(worker, len(accepted)), accepted)
 
     def test_senders_that_begin_together_lose_nothing(self):
+        self.begin_together(BODIES)
+
+    def test_a_crowd_of_senders_that_begins_together_is_accepted(self):
+        self.begin_together(range(600))
+
+    def begin_together(self, bodies):
         nodes = self.start_cluster()
-        senders = [producer(self.amqp(nodes[body % 3]), "orders", "queue") for body in BODIES]
-        for sender, body in zip(senders, BODIES):
+        senders = [producer(self.amqp(nodes[body % 3]), "orders", "queue") for body in bodies]
+        for sender, body in zip(senders, bodies):
             sender.delivery = sender.start(body)
         for sender in senders:
             sender.client.flush()
         self.assertEqual({sender.outcome(sender.delivery) for sender in senders}, {"accepted"})
-        self.assertCountEqual(self.rest_of(consumer(self.amqp(nodes[1]), "orders", "queue"), senders[0]), BODIES)
+        self.assertCountEqual(self.rest_of(consumer(self.amqp(nodes[1]), "orders", "queue"), senders[0]), bodies)
 
 
 if __name__ == "__main__":

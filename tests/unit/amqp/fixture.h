@@ -27,8 +27,8 @@ struct Login {
 };
 
 struct Peer final : Port {
-  Peer(testkit::FrontWorld& of, const Settings& settings, Counters& counters, const Login& how,
-       std::size_t number);
+  Peer(testkit::FrontWorld& of, const Settings& settings, Counters& counters, VisitLines& lines,
+       const Login& how, std::size_t number);
   ~Peer() override { pn_connection_driver_destroy(&driver); }
 
   void open_mqtt(MqttId id) override;
@@ -97,6 +97,7 @@ class AmqpTest : public testing::Test {
   testkit::FrontWorld world;
   Settings settings;
   Counters counters;
+  VisitLines visit_lines;
   std::list<Peer> peers;
   std::size_t names = 0;
 };

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "broker/mqtt/text/gateway_terms.h"
 #include "broker/tenancy/tenants.h"
 #include "tests/testkit/shorthand.h"
 
@@ -47,6 +48,30 @@ mqtt::ReasonCode retain_for_tenant(testkit::TestClient& client, std::string_view
   client.send(
       testkit::make_publish(topic, std::string(bytes, 'x'), mqtt::Qos::kAtLeastOnce, 1, true));
   return client.expect<mqtt::PublishAck>().reason_code;
+}
+
+TEST(Mounting, the_amqp_gateway_can_tell_one_user_of_two_tenants_apart) {
+  TenantWorld world({}, 1);
+  const auto principal_of = [&](const std::string& user) {
+    testkit::TestClient& client = world.open(0, false, front::PeerKind::kLocalClient);
+    testkit::ConnectSpec spec;
+    spec.user_name = user;
+    client.send_connect("$amqp/" + std::to_string(++world.logins), spec);
+    const auto connack = client.expect<mqtt::Connack>();
+    mqtt::Property one;
+    for (auto walk = connack.properties.walk(); walk.next(one);) {
+      if (one.is_user_property(mqtt::kPrincipalTerm)) {
+        return std::string(one.value);
+      }
+    }
+    return std::string();
+  };
+  const std::string in_acme = principal_of("ann");
+  EXPECT_EQ(principal_of("ann"), in_acme);
+  EXPECT_NE(principal_of("amy"), in_acme);
+  world.set({{.name = "acme", .user = "amy"}});
+  world.set({{.name = "acme2", .user = "ann"}});
+  EXPECT_NE(principal_of("ann"), in_acme);
 }
 
 // The prefix moves a packet over the sizes at which its length takes another byte, and at which it

@@ -61,6 +61,9 @@ struct Limits {
   static constexpr Duration kVisit = std::chrono::seconds(15);
   static constexpr Duration kVisitPause = std::chrono::milliseconds(20);
   static constexpr std::uint32_t kVisitPauseDoublings = 7;
+  // A connection that waits in a line looks again after this time and a part of its wait so far.
+  static constexpr Duration kLinePause = std::chrono::milliseconds(5);
+  static constexpr int kLinePauseParts = 8;
   static constexpr Duration kRenewal = std::chrono::minutes(10);
   static constexpr Duration kRefusalStands = std::chrono::seconds(1);
   static constexpr Duration kRenewalRetry = std::chrono::seconds(30);

@@ -37,6 +37,7 @@ struct Context {
   std::string certificate_name;
   Credentials credentials = {};                // Each receiver logs in with them again.
   std::string proven_user = certificate_name;  // If it is empty, the claimed user name applies.
+  std::string principal = client_id;           // It has mqtt::kPrincipalTerm of the last login.
   Instant deadline = kNever;
   std::map<MqttId, Uplink*> uplinks = {};  // These are open.
   std::uint32_t last_uplink = 0;

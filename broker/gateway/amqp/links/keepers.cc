@@ -14,6 +14,12 @@ std::chrono::seconds granted_expiry(Uplink& uplink, const Settings& settings) {
       uplink.client().offer().session_expiry_seconds.value_or(settings.session_expiry_seconds));
 }
 
+// Another connection has a limit and a deadline of its own.
+bool is_of_one_connection(const Verdict& verdict) {
+  return !verdict && (verdict.error().reason == Reason::kTooManyQueues ||
+                      verdict.error().reason == Reason::kUnavailable);
+}
+
 }  // namespace
 
 Result<bool, Refusal> Keepers::ensure(const KeptGroup& group) {
@@ -27,8 +33,9 @@ Result<bool, Refusal> Keepers::ensure(const KeptGroup& group) {
   if (!visit_) {
     visit_ = std::make_unique<Visit>();
     visit_->group = group;
-    visit_->end_by = context_.now + Limits::kVisit;
-    visit_->log_in_at = context_.now;
+    visit_->began = visit_->log_in_at = context_.now;
+    visit_->place.emplace(
+        lines_, VisitErrand{context_.principal, keeper_id_of(context_, group.name), group.filter});
     advance();
   }
   return false;
@@ -66,16 +73,14 @@ void Keepers::advance() {
   if (!visit_) {
     return;
   }
-  if (context_.is_due(visit_->end_by)) {
+  if (auto outcome = visit_->place->served()) {
+    return remember(std::move(*outcome));
+  }
+  if (context_.is_due(visit_->began + Limits::kVisit)) {
     return finish(refuse(Reason::kUnavailable, "the broker has not answered in time"));
   }
   if (!visit_->uplink) {
-    if (context_.is_due(visit_->log_in_at)) {
-      visit_->has_asked = false;
-      visit_->uplink.emplace(
-          context_, resuming_settings(context_, keeper_id_of(context_, visit_->group.name)));
-    }
-    return;
+    return log_in();
   }
   const auto is_done = subscribe();
   if (is_done) {
@@ -87,6 +92,21 @@ void Keepers::advance() {
     log_in_later();
   } else {
     finish(fail(is_done.error()));
+  }
+}
+
+void Keepers::log_in() {
+  if (!context_.is_due(visit_->log_in_at)) {
+    return;
+  }
+  if (visit_->place->take_turn()) {
+    visit_->has_asked = false;
+    visit_->uplink.emplace(context_,
+                           resuming_settings(context_, visit_->place->errand().keeper_id));
+  } else {  // No connection can wake another.
+    visit_->log_in_at = context_.now + Limits::kLinePause +
+                        (context_.now - visit_->began) / Limits::kLinePauseParts;
+    context_.is_due(visit_->log_in_at);
   }
 }
 
@@ -116,7 +136,7 @@ Result<bool, Refusal> Keepers::subscribe() {
   return false;
 }
 
-// Connections that visit one keeper take its session from each other, so their pauses differ.
+// Nodes that visit one keeper take its session from each other, so their pauses differ.
 void Keepers::log_in_later() {
   visit_->uplink->close();
   visit_->uplink.reset();
@@ -128,37 +148,45 @@ void Keepers::log_in_later() {
 }
 
 void Keepers::finish(Verdict verdict) {
+  VisitOutcome outcome{.verdict = std::move(verdict), .at = context_.now};
+  if (visit_->uplink) {
+    Uplink& uplink = *visit_->uplink;
+    outcome.expiry = granted_expiry(uplink, context_.settings);
+    outcome.has_new_session = uplink.has_new_session();
+    if (uplink.client().online() && !is_of_one_connection(outcome.verdict) &&
+        context_.principal == visit_->place->errand().principal) {
+      visit_->place->share(outcome);
+    }
+    uplink.close(!outcome.verdict && outcome.has_new_session);
+  }
+  remember(std::move(outcome));
+}
+
+void Keepers::remember(VisitOutcome outcome) {
   const std::unique_ptr<Visit> visit = std::move(visit_);
-  Duration valid_for = Limits::kRefusalStands;
+  Verdict& verdict = outcome.verdict;
+  Instant until = context_.now + Limits::kRefusalStands;
   const auto earlier = known_.find(visit->group);
   Instant lives_until = earlier == known_.end() ? Instant() : earlier->second.lives_until;
   if (verdict) {
-    const Duration expiry = granted_expiry(*visit->uplink, context_.settings);
-    valid_for = std::min(expiry / 4, Limits::kRenewal);
-    lives_until = context_.now + expiry / 2;
+    until = outcome.at + std::min(outcome.expiry / 4, Limits::kRenewal);
+    lives_until = outcome.at + outcome.expiry / 2;
   } else {
     verdict = refuse(verdict.error().reason,
                      "no queue can be kept for this address: " + verdict.error().text);
   }
-  if (visit->uplink) {
-    visit->uplink->close(!verdict && visit->uplink->has_new_session());
-  }
   // A renewal that has failed for a passing reason stops no sender.
-  if (!verdict && context_.now < lives_until &&
-      !(visit->uplink && visit->uplink->has_new_session()) &&
+  if (!verdict && context_.now < lives_until && !outcome.has_new_session &&
       verdict.error().reason != Reason::kNotAuthorized) {
     ++context_.counters[verdict.error().reason];
     verdict = {};
-    valid_for = Limits::kRenewalRetry;
+    until = context_.now + Limits::kRenewalRetry;
   }
   if (known_.size() >= Limits::kKnownQueues + context_.settings.links_max) {
     known_.clear();
     known_bytes_ = 0;
   }
-  if (known_
-          .insert_or_assign(visit->group,
-                            Known{std::move(verdict), context_.now + valid_for, lives_until})
-          .second) {
+  if (known_.insert_or_assign(visit->group, Known{std::move(verdict), until, lives_until}).second) {
     known_bytes_ +=
         sizeof(KeptGroup) + sizeof(Known) + visit->group.name.size() + visit->group.filter.size();
   }

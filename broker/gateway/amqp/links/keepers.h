@@ -4,6 +4,7 @@
 //
 // A visit logs in as the keeper, subscribes and leaves. That creates the keeper or renews its
 // expiry. Keepers makes the visits of one connection, one at a time, and remembers their results.
+// The visit of another connection may stand in for one (common/visit_lines.h).
 #pragma once
 
 #include <cstddef>
@@ -16,6 +17,7 @@
 #include <utility>
 #include <vector>
 
+#include "broker/gateway/amqp/common/visit_lines.h"
 #include "broker/gateway/amqp/links/uplink.h"
 #include "broker/gateway/amqp/wire/address.h"
 
@@ -23,7 +25,7 @@ namespace godwit::amqp {
 
 class Keepers {
  public:
-  explicit Keepers(Context& context) : context_(context) {}
+  Keepers(Context& context, VisitLines& lines) : context_(context), lines_(lines) {}
 
   // Returns true if the group is kept, and false while a visit is due. It asks for a round at the
   // time of the next one.
@@ -33,6 +35,8 @@ class Keepers {
   // Notes that the client has ended the subscription with this name.
   void erased(const std::string& name);
   void advance();
+  // Gives up the visit, and so the turn in its line. Its uplink must be closed.
+  void stop() { visit_.reset(); }
 
   [[nodiscard]] bool visits(const std::string& name) const {
     return visit_ && visit_->group.name == name;
@@ -47,8 +51,9 @@ class Keepers {
  private:
   struct Visit {
     KeptGroup group;
-    Instant end_by;
+    Instant began;
     Instant log_in_at;
+    std::optional<VisitLines::Place> place;
     std::uint32_t logins = 0;
     bool has_asked = false;
     std::optional<Uplink> uplink;
@@ -59,11 +64,14 @@ class Keepers {
     Instant lives_until = {};  // The keeper does not expire before.
   };
 
+  void log_in();
   Result<bool, Refusal> subscribe();
   void log_in_later();
   void finish(Verdict verdict);
+  void remember(VisitOutcome outcome);
 
   Context& context_;
+  VisitLines& lines_;
   std::unique_ptr<Visit> visit_;
   std::map<KeptGroup, Known> known_;
   std::set<std::pair<std::string, std::string>> former_;

@@ -4,6 +4,7 @@
 
 #include "broker/mqtt/codec/encoder.h"
 #include "broker/mqtt/text/connector_terms.h"
+#include "broker/mqtt/text/gateway_terms.h"
 
 namespace godwit::amqp {
 namespace {
@@ -144,6 +145,8 @@ void Uplink::connected(const client::Connected& event) {
   for (auto walk = event.properties.walk(); walk.next(one);) {
     if (one.is_user_property(kProvenUserProperty)) {
       context_.proven_user = one.value;
+    } else if (one.is_user_property(mqtt::kPrincipalTerm)) {
+      context_.principal = one.value;
     } else if (one.is_user_property(mqtt::kFilterTerm)) {
       has_empty_session_ = false;
     }

@@ -12,8 +12,8 @@ using relay::kSocket;
 using relay::Window;
 
 Guest::Guest(Shared& shared, relay::PeerId id, amqp::Origin origin) : shared_(shared), id_(id) {
-  connection_.emplace(shared.settings, shared.counters, static_cast<amqp::Port&>(*this),
-                      std::move(origin), shared.now);
+  connection_.emplace(shared.settings, shared.counters, shared.lines,
+                      static_cast<amqp::Port&>(*this), std::move(origin), shared.now);
 }
 
 void Guest::open_mqtt(amqp::MqttId id) {

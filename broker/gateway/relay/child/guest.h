@@ -16,6 +16,7 @@ class Guest final : private amqp::Port {
   struct Shared {
     amqp::Settings settings;
     amqp::Counters counters = {};
+    amqp::VisitLines lines = {};
     Bytes output = {};  // These frames go to the node.
     Instant now = {};
     std::uint32_t rules_version = 0;
