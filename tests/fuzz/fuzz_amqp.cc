@@ -244,7 +244,7 @@ class Stage final : private Port {
   std::uint16_t last_packet_ = 0;
   std::uint8_t code_ = 0;
   bool is_silent_ = false;
-  Connection connection_{settings_, counters_, lines_, *this, {"1", "ann"}, now_};
+  Connection connection_{{settings_, counters_, lines_}, *this, {"1", "ann"}, now_};
 };
 
 }  // namespace

@@ -6,10 +6,8 @@
 
 namespace godwit::amqp {
 
-Connection::Connection(const Settings& settings, Counters& counters, VisitLines& lines, Port& port,
-                       Origin origin, Instant now)
-    : translator_(
-          std::make_unique<Translator>(settings, counters, lines, port, std::move(origin), now)) {}
+Connection::Connection(const Commons& commons, Port& port, Origin origin, Instant now)
+    : translator_(std::make_unique<Translator>(commons, port, std::move(origin), now)) {}
 
 Connection::~Connection() = default;
 

@@ -29,13 +29,19 @@ struct Origin {
   std::string certificate_name;  // It is empty unless the node logs the socket in by this name.
 };
 
+// All connections of a host share these parts, which must outlive them.
+struct Commons {
+  const Settings& settings;
+  Counters& counters;
+  VisitLines& lines;
+};
+
 class Translator;
 
 class Connection {
  public:
-  // The settings, the counters, the lines and the port must outlive the connection.
-  Connection(const Settings& settings, Counters& counters, VisitLines& lines, Port& port,
-             Origin origin, Instant now);
+  // The port must outlive the connection.
+  Connection(const Commons& commons, Port& port, Origin origin, Instant now);
   // The destructor does not call the port. The host closes the MQTT connections that are left.
   ~Connection();
 

@@ -26,17 +26,16 @@ bool is_stranded(pn_link_t* link) {
 
 }  // namespace
 
-Translator::Translator(const Settings& settings, Counters& counters, VisitLines& lines, Port& port,
-                       Origin origin, Instant now)
-    : context_{.settings = settings,
-               .counters = counters,
+Translator::Translator(const Commons& commons, Port& port, Origin origin, Instant now)
+    : context_{.settings = commons.settings,
+               .counters = commons.counters,
                .port = port,
                .engine = engine_,
                .now = now,
                .client_id = std::string(kClientPrefix) + origin.unique_name,
                .certificate_name = std::move(origin.certificate_name)},
-      gate_(std::size_t{2} * settings.links_max),
-      keepers_(context_, lines),
+      gate_(std::size_t{2} * commons.settings.links_max),
+      keepers_(context_, commons.lines),
       open_by_(now + Limits::kLogin),
       heard_at_(now) {
   context_.deadline = open_by_;

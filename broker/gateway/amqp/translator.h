@@ -18,8 +18,7 @@ namespace godwit::amqp {
 
 class Translator {
  public:
-  Translator(const Settings& settings, Counters& counters, VisitLines& lines, Port& port,
-             Origin origin, Instant now);
+  Translator(const Commons& commons, Port& port, Origin origin, Instant now);
 
   // Does a round's work, with these new bytes of the client.
   void advance(Instant now, ByteView bytes = {});

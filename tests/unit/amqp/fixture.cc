@@ -4,12 +4,10 @@
 
 namespace godwit::amqp {
 
-Peer::Peer(testkit::FrontWorld& of, const Settings& settings, Counters& counters, VisitLines& lines,
-           const Login& how, std::size_t number)
+Peer::Peer(testkit::FrontWorld& of, const Commons& commons, const Login& how, std::size_t number)
     : world(of),
       login(how),
-      server(settings, counters, lines, *this, {std::to_string(number), how.certificate_name},
-             of.now()) {
+      server(commons, *this, {std::to_string(number), how.certificate_name}, of.now()) {
   pn_connection_driver_init(&driver, nullptr, nullptr);
   if (login.mechanism != nullptr) {
     pn_connection_set_user(driver.connection, "ann");
@@ -128,7 +126,7 @@ void AmqpTest::wait(Duration duration) {
 }
 
 Peer& AmqpTest::connect(const Login& login) {
-  Peer& peer = peers.emplace_back(world, settings, counters, visit_lines, login, ++names);
+  Peer& peer = peers.emplace_back(world, Commons{settings, counters, visit_lines}, login, ++names);
   run();
   return peer;
 }

@@ -27,8 +27,7 @@ struct Login {
 };
 
 struct Peer final : Port {
-  Peer(testkit::FrontWorld& of, const Settings& settings, Counters& counters, VisitLines& lines,
-       const Login& how, std::size_t number);
+  Peer(testkit::FrontWorld& of, const Commons& commons, const Login& how, std::size_t number);
   ~Peer() override { pn_connection_driver_destroy(&driver); }
 
   void open_mqtt(MqttId id) override;

@@ -12,7 +12,7 @@ using relay::kSocket;
 using relay::Window;
 
 Guest::Guest(Shared& shared, relay::PeerId id, amqp::Origin origin) : shared_(shared), id_(id) {
-  connection_.emplace(shared.settings, shared.counters, shared.lines,
+  connection_.emplace(amqp::Commons{shared.settings, shared.counters, shared.lines},
                       static_cast<amqp::Port&>(*this), std::move(origin), shared.now);
 }
 
