@@ -6,6 +6,7 @@ import unittest
 
 from connectors.harness import ConnectorTest, connector, example
 from connectors.targets.webhook import HANG, Webhook
+from kit.administration import Admin
 from kit.broker import run
 
 QUOTA_EXCEEDED = 0x97
@@ -159,9 +160,18 @@ class OneNode(CommonTest):
 
 
 class ThreeNodes(CommonTest):
+    def lasting_owner(self):
+        """A connector follows the leader of its shard a moment later, so its first owner may be about to stop."""
+        admin = Admin(self.godwit.nodes[0].ports.http, None)
+        [session] = [one for one in admin.items("/sessions") if one["client_id"] == "$connector/hook"]
+        [leader] = [one["leader"] for one in admin.items("/shards") if one["shard"] == session["shard"]]
+        self.godwit.wait(lambda: self.godwit.wait_until_up("hook").address == leader, "the leader to own the connector")
+        return next(node for node in self.godwit.nodes if node.address == leader)
+
     def test_an_owner_that_was_frozen_gives_way(self):
         self.hook.answer = HANG
-        old = self.start(nodes=3)
+        self.start(nodes=3)
+        old = self.lasting_owner()
         self.godwit.publish([("t/a", b"1")])
         first = self.godwit.wait(self.ids, "a request")[0]
         stops = old.log.read_text().count("connector_stopped")
