@@ -1,4 +1,4 @@
-// What a front tells a gateway beyond the standard.
+// A front adds this User Property to the CONNACK for the AMQP gateway.
 #pragma once
 
 #include <string_view>

@@ -30,7 +30,7 @@ struct VisitOutcome {
   bool has_new_session = false;
 };
 
-// It must outlive its places. A connection has at most one, and a line ends with its last.
+// VisitLines must outlive its places. A connection has at most one place, and an empty line ends.
 class VisitLines {
   struct Line {
     std::size_t places = 0;
