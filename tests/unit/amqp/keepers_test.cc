@@ -1,9 +1,13 @@
 // Tests senders of several connections that need the keeper of one queue at the same time.
+#include <ranges>
+
 #include "broker/mqtt/text/gateway_names.h"
 #include "tests/unit/amqp/fixture.h"
 
 namespace godwit::amqp {
 namespace {
+
+using std::chrono_literals::operator""ms;
 
 class AmqpKeepersTest : public AmqpTest {
  public:
@@ -36,19 +40,24 @@ class AmqpKeepersTest : public AmqpTest {
   void answer() {
     world.hold_authentications = false;
     world.answer_authentications();
-    wait(std::chrono::milliseconds(100));
+    wait(100ms);
   }
 
-  // Returns "accepted", the condition of a rejection, or nothing while the sender waits.
-  [[nodiscard]] std::vector<std::string> outcomes() const {
-    std::vector<std::string> all;
-    all.reserve(deliveries.size());
-    for (pn_delivery_t* one : deliveries) {
-      all.push_back(pn_delivery_remote_state(one) == PN_ACCEPTED
-                        ? "accepted"
-                        : name_of(pn_disposition_condition(pn_delivery_remote(one))));
+  static std::string outcome_of(pn_delivery_t* delivery) {
+    switch (pn_delivery_remote_state(delivery)) {
+      case 0:
+        return "waiting";
+      case PN_ACCEPTED:
+        return "accepted";
+      case PN_RELEASED:
+        return "released";
+      default:
+        return name_of(pn_disposition_condition(pn_delivery_remote(delivery)));
     }
-    return all;
+  }
+
+  [[nodiscard]] std::vector<std::string> outcomes() const {
+    return deliveries | std::views::transform(outcome_of) | std::ranges::to<std::vector>();
   }
 
   std::string queued() { return accept_all(receiver(log_in(), "$queue/orders", 100)); }
@@ -73,6 +82,22 @@ TEST_F(AmqpKeepersTest, AConnectionThatEndsGivesUpItsTurn) {
   begin({&first, &log_in()});
   first.server.evict(world.now());
   answer();
+  EXPECT_EQ(outcomes().back(), "accepted");
+  EXPECT_EQ(queued(), "x");
+}
+
+TEST_F(AmqpKeepersTest, EachWaitInTheLineEndsAfterItsOwnFifteenSeconds) {
+  Peer& late = log_in();
+  begin({&log_in(), &log_in()});
+  wait(5'000ms);
+  begin({&late});
+  wait(9'999ms);
+  EXPECT_EQ(outcomes(), Outcomes(3, "waiting"));
+  wait(1ms);
+  EXPECT_EQ(outcomes(), (Outcomes{"released", "released", "waiting"}));
+  EXPECT_EQ(counters[Reason::kUnavailable], 2);
+  answer();
+  wait(2'000ms);
   EXPECT_EQ(outcomes().back(), "accepted");
   EXPECT_EQ(queued(), "x");
 }
