@@ -114,12 +114,11 @@ class Arrivals {
     }
   }
 
-  // The node of the will's connection has begun to stop before the first copy.
-  [[nodiscard]] bool is_will_during_stop(const Arrival& first, const Arrival& second) const {
-    const std::size_t place = second.message->attempts.front().connection->place;
-    return second.message->is_will && second.qos == 0 && first.connection == second.connection &&
-           second.connection->place == place &&
-           history_.has(Trouble::kEnd, {first.at, first.at}, bit(place));
+  // The copy has come from the node of the will's connection, after that node began to stop.
+  [[nodiscard]] bool is_will_during_stop(const Arrival& copy) const {
+    const std::size_t place = copy.message->attempts.front().connection->place;
+    return copy.message->is_will && copy.qos == 0 && copy.connection->place == place &&
+           history_.has(Trouble::kEnd, {copy.at, copy.at}, bit(place));
   }
 
   // Each attempt at QoS 1 makes a copy. A copy is resent once on each connection, under its id.
@@ -138,14 +137,16 @@ class Arrivals {
     std::ranges::for_each(before, is_new_copy);
     const bool is_new = is_new_copy(&arrival);
     const std::size_t attempts = message.qos == 1 ? message.attempts.size() : 1;
+    const bool follows_stop = before.size() == 1 && is_will_during_stop(*before.front());
     if (!outcome_.excuses(Excuse::kRepeatAtQos1, copies.size() <= attempts) &&
         !outcome_.excuses(Excuse::kWillInSlowStop,
-                          before.size() == 1 && is_will_during_stop(*before.front(), arrival)) &&
+                          follows_stop && before.front()->connection == arrival.connection) &&
         !(arrival.qos == 0 && before.front()->connection != arrival.connection &&
           std::cmp_less(std::ranges::count(before, arrival.connection, &Arrival::connection),
                         attempts) &&
           (outcome_.excuses(Excuse::kWillAtStop,
-                            message.is_will && before.back()->connection->is_closed_by_broker) ||
+                            follows_stop || (message.is_will &&
+                                             before.back()->connection->is_closed_by_broker)) ||
            outcome_.excuses(Excuse::kLateRetainedAtQos0, message.retain)))) {
       find("repeated", arrival, fmt::format("{} times", before.size() + 1));
     }
