@@ -18,7 +18,8 @@ from dataclasses import dataclass
 HERE = pathlib.Path(__file__).resolve().parent
 OUT = HERE.parent.parent.parent / "build" / "client-matrix"
 
-BUILD_SECONDS = 300
+# The runner gives builds a low priority, so beside tests a minute of work can take ten.
+BUILD_SECONDS = 3600
 JARS = "/usr/share/java"
 FUSESOURCE_JARS = ":".join(
     f"{JARS}/{name}.jar"
