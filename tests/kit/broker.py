@@ -51,7 +51,7 @@ def environment(**variables):
     return ours | variables
 
 
-def run(*arguments, input_text=None, cwd=None, env=None):
+def run(*arguments, input_text=None, cwd=None, env=None, seconds=DEADLINE_SECONDS):
     """Runs a subcommand to its end. `env` adds to the usual environment."""
     return subprocess.run(
         [program(), *arguments],
@@ -60,7 +60,7 @@ def run(*arguments, input_text=None, cwd=None, env=None):
         env=environment(**(env or {})),
         capture_output=True,
         text=True,
-        timeout=DEADLINE_SECONDS,
+        timeout=seconds,
         check=False,
     )
 

@@ -5,10 +5,13 @@ import unittest
 
 from connectors.traffic import Publisher
 from kit.administration import Admin, WithClients, make_tokens
-from kit.broker import BrokerTest, run, table, wait_until
+from kit.broker import DEADLINE_SECONDS, BrokerTest, run, table, wait_until
 from kit.http_door import SMALL_STORE
 
 QUEUE = "/sessions/{client_id}/queue"
+# A whole clearing takes seconds of CPU time, which a busy machine spreads over minutes. The node
+# itself gives up on a request that drops nothing.
+CLEARING_SECONDS = 10 * DEADLINE_SECONDS
 
 
 class Clearing(WithClients, BrokerTest):
@@ -30,7 +33,8 @@ class Clearing(WithClients, BrokerTest):
 
     def test_the_command_clears_all_and_tells_how_far_it_is(self):
         self.start_with_backlog(60_000)
-        done = run("ctl", "queues", "clear", "long", "--json", "--directory", str(self.broker.folder / "data"))
+        done = run("ctl", "queues", "clear", "long", "--json", "--directory", str(self.broker.folder / "data"),
+                   seconds=CLEARING_SECONDS)
         self.assertEqual((done.returncode, self.waiting()), (0, 0), done.stderr)
         self.assertIn("is cleared", json.loads(done.stdout)["message"])
         left = [int(line.split()[0]) for line in done.stderr.splitlines()]
@@ -59,7 +63,7 @@ class Clearing(WithClients, BrokerTest):
 
     def test_without_a_cursor_only_an_empty_queue_is_a_success(self):
         self.start_with_backlog(20_000)
-        wait_until(lambda: self.admin.raw("DELETE", "/sessions/long/queue")[0] != 504, "the last request")
+        wait_until(lambda: self.admin.raw("DELETE", "/sessions/long/queue")[0] != 504, "the last request", CLEARING_SECONDS)
         self.assertEqual(self.waiting(), 0)
 
 
