@@ -75,7 +75,8 @@ class Results(CopyOfDev):
 
     def test_a_mistake_in_the_plan_is_refused(self):
         for line, advice in (('python = ["gone"]', "no module `gone`"), ('chekcs.a = "true"', "chekcs"),
-                             ('builds = ["x"]', "`x`, which is no build"), ("paths = []", "has no tests")):
+                             ('builds = ["x"]', "`x`, which is no build"), ("paths = []", "has no tests"),
+                             ('checks.a = "true"\nlast = ["x"]', "gives a lane to `x`")):
             self.plan(stage("a", line))
             self.assert_stops(self.dev_test(), "dev: tests/stages.toml: ", advice)
 
@@ -195,6 +196,15 @@ class Order(CopyOfDev):
         self.plan(stage("a", 'python = ["test_*"]', 'alone = ["test_a", "test_b"]'),
                   stage("z", 'checks.one = "mkdir -p ended/z"', lane="last"))
         self.assert_passes(self.dev_test("--jobs", "4"), "3 passed, 0 failed, 0 skipped")
+
+    def test_some_tests_of_a_module_that_runs_again_can_have_the_last_lane(self):
+        self.module("test_a", """
+            class A(unittest.TestCase):
+                def test_early(self): os.mkdir("early")
+                def test_late(self): os.rmdir("early")
+            """)
+        self.plan(stage("a", 'python_again = ["test_*", "test_a:A.*late"]', 'last = ["test_a:A.*late"]'))
+        self.assert_passes(self.dev_test(), "2 passed, 0 failed, 0 skipped")
 
     def test_an_interrupt_ends_the_jobs(self):
         self.plan(stage("a", 'checks.one = "echo $$ >meeting; exec sleep 600"'))

@@ -4,6 +4,7 @@ import enum
 import fnmatch
 import pathlib
 import tomllib
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -93,20 +94,27 @@ def _expand(top: pathlib.Path, entry: str) -> list[Module]:
     return [Module(path.relative_to(top).as_posix(), only or "*") for path in paths]
 
 
-def _divide_modules(top: pathlib.Path, stages: dict[str, Stage]) -> dict[str, list[Module]]:
-    """Gives each test to one stage. Entries that name tests come first, and those with `*` last."""
-    entries = [(entry, stage.name) for stage in stages.values() for entry in stage.python]
-    entries.sort(key=lambda each: (":" not in each[0], "*" in each[0], -len(each[0])))
+def _divide(top: pathlib.Path, entries: list[tuple[str, str]]) -> Iterator[tuple[str, Module]]:
+    """Gives each test to one entry and its stage. Entries that name tests come first, and those with `*` last."""
     taken: dict[str, tuple[str, ...]] = {}
-    modules: dict[str, list[Module]] = {name: [] for name in stages}
-    for entry, name in entries:
+    for entry, name in sorted(entries, key=lambda each: (":" not in each[0], "*" in each[0], -len(each[0]))):
         for module in _expand(top, entry):
             before = taken.get(module.path, ())
             if "*" not in before:
-                modules[name].append(Module(module.path, module.only, before))
+                yield name, Module(module.path, module.only, before)
                 taken[module.path] = (*before, module.only)
-    for stage in stages.values():
-        modules[stage.name] += [each for entry in stage.python_again for each in _expand(top, entry)]
+
+
+def _modules(top: pathlib.Path, stages: dict[str, Stage]) -> dict[str, list[Module]]:
+    own = [(entry, name) for name, stage in stages.items() for entry in stage.python]
+    again = [[(entry, name) for entry in stage.python_again] for name, stage in stages.items()]
+    modules: dict[str, list[Module]] = {name: [] for name in stages}
+    for entries in (own, *again):
+        for name, module in _divide(top, entries):
+            modules[name].append(module)
+    for name, stage in stages.items():
+        if unknown := {*stage.last, *stage.alone} - {module.name for module in modules[name]}:
+            raise PlanError(f"{FILE}: the stage {name} gives a lane to `{min(unknown)}`, which it does not run")
     return modules
 
 
@@ -127,5 +135,5 @@ def read(top: pathlib.Path) -> Plan:
         stages = {name: _stage(name, table, builds) for name, table in tables["stage"].items()}
     except (TypeError, ValueError) as error:
         raise PlanError(f"{FILE}: {error}") from error
-    return Plan(top, builds, stages, _divide_modules(top, stages), tables.get("first", []),
+    return Plan(top, builds, stages, _modules(top, stages), tables.get("first", []),
                 tables.get("former", {}))
