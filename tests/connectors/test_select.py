@@ -61,6 +61,9 @@ class Selects(ConnectorTest):
     def test_large_results_wait_for_room(self):
         self.start("select replace(payload, 'x', payload) as payload from message", select_bytes_max="2 MiB", batch_messages_max=100)
         self.godwit.publish([("t/a", b"x" * 1000)] * 60)
+        # Under ThreadSanitizer one result can take two seconds, so each ten have a deadline of their own.
+        for count in range(10, 60, 10):
+            self.godwit.wait(lambda count=count: self.godwit.expect_status("hook")["delivered"] >= count, f"{count} results")
         self.godwit.expect_status("hook", delivered=60)
 
     def test_now_is_the_time_of_the_message_and_large_integers_stay(self):
