@@ -1,6 +1,8 @@
 """Each bridge runs in Mosquitto, and in Godwit after `godwit import mosquitto`. Both must do the same."""
 
+import contextlib
 import re
+import socket
 import time
 import unittest
 
@@ -16,13 +18,20 @@ AS_PUBLISHED = 8
 
 
 class Road(Proxy):
-    """The way to the remote broker, which can be closed."""
+    """The way to the remote broker, which can be closed. `turned_back` counts the attempts that the bridge has given up."""
 
     is_open = True
+    turned_back = 0
 
     def _lead(self, client):
         if self.is_open:
             super()._lead(client)
+            return
+        with contextlib.suppress(OSError):
+            client.shutdown(socket.SHUT_WR)
+            while client.recv(1 << 16):
+                pass
+        self.turned_back += 1
 
 
 class Cases:
@@ -41,10 +50,11 @@ class Cases:
         wait_until(lambda: self.far.log().count("site 1 hello\n") >= connections, "the bridge to subscribe")
 
     def interrupt(self):
+        """Returns between two attempts: during one, Mosquitto keeps messages with QoS 0 for its bridge."""
         self.road.is_open = False
-        attempts = len(self.road.connections)
+        attempts = self.road.turned_back
         self.road.cut()
-        wait_until(lambda: len(self.road.connections) > attempts, "the bridge to notice")
+        wait_until(lambda: self.road.turned_back > attempts, "the bridge to notice")
 
     def retain(self, port, topic, payload):
         client = self.client(port)
