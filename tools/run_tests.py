@@ -14,7 +14,7 @@ import random
 import subprocess
 import sys
 
-from testing import changes, plan as plans, record
+from testing import changes, orphans, plan as plans, record
 from testing.changes import Selection
 from testing.plan import GATE, Plan, PlanError
 from testing.run import Run
@@ -85,7 +85,8 @@ def main() -> int:
             return 0
         print(f"Stages: {' '.join(selection)}. Each job has its log in build/test.", flush=True)
         prepare(plan, selection, options.jobs)
-        return 0 if Run(plan, selection, options.jobs, in_all=options.words[:1] == ["all"]).run() else 1
+        with orphans.ended_afterwards():
+            return 0 if Run(plan, selection, options.jobs, in_all=options.words[:1] == ["all"]).run() else 1
     except (PlanError, subprocess.CalledProcessError) as error:
         print(f"dev: {error}", file=sys.stderr)
         return 1

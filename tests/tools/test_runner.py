@@ -214,6 +214,33 @@ class Order(CopyOfDev):
             self.assertEqual((dev.communicate()[1], dev.returncode), (b"dev: interrupted\n", 130))
         self.assertRaises(ProcessLookupError, os.kill, job, 0)
 
+    def test_no_program_of_a_job_outlives_the_run(self):
+        # As with a node: the program has its own session and a child, and its job does not end it.
+        self.module("test_a", """
+            import subprocess
+            class A(unittest.TestCase):
+                def test_one(self):
+                    subprocess.Popen(["sh", "-c", "sleep 60 & echo $$ $! >meeting; wait"], start_new_session=True)
+                    open("meeting-of-the-end").close()
+            """)
+        os.mkfifo(self.top / "meeting-of-the-end")
+        self.plan(stage("a", 'python = ["test_*"]'))
+        for ending, exit_code in ((lambda dev: (self.top / "meeting-of-the-end").write_text(""), 0),
+                                  (lambda dev: dev.send_signal(signal.SIGTERM), 130)):
+            with self.subTest(exit_code):
+                with subprocess.Popen([self.dev, "test"], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as dev:
+                    program, its_child = map(int, (self.top / "meeting").read_text().split())
+                    ending(dev)
+                self.assertEqual(dev.returncode, exit_code)
+                self.assertRaises(ProcessLookupError, os.kill, program, 0)
+                self.assertRaises(ProcessLookupError, os.kill, its_child, 0)
+
+    def test_a_program_that_the_caller_started_is_left_alone(self):
+        self.plan(stage("a"))
+        done = run("sh", "-c", 'cat meeting >/dev/null 2>&1 & echo $! >callers; exec "$0" test', self.dev, cwd=self.top)
+        self.assert_passes(done, "1 passed, 0 failed, 0 skipped")
+        os.kill(int((self.top / "callers").read_text()), signal.SIGKILL)  # This raises if it has ended.
+
     def test_a_job_that_hangs_is_ended_and_has_failed(self):
         job = jobs.Job("a", "hangs", Lane.WAITS, [sys.executable, "-c", "open('meeting')"], self.top)
         job.file(self.top, ".log").parent.mkdir(parents=True)
