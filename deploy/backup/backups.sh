@@ -20,7 +20,8 @@ fail() { printf '%s\n' "$*" >&2 && exit 1; }
 
 # Reading takes no lock, so it needs no right to write, and no stale lock holds up a restore.
 look() { timeout "$BACKUP_ANSWER_SECONDS" restic ${RESTIC_CACERT:+--cacert "$RESTIC_CACERT"} --no-lock "$@"; }
-dump() { run --no-lock dump "$1" /godwit.backup; }
+# Without `--quiet`, restic prints notices into the data, as when it has met the lock of another.
+dump() { run --quiet dump "$@" /godwit.backup; }
 run() { restic ${RESTIC_CACERT:+--cacert "$RESTIC_CACERT"} "$@"; }
 
 # Runs a command that needs a lock. It waits for the locks of others, and removes stale ones. The
@@ -109,7 +110,7 @@ claim_name() {
 
 # A new snapshot shares most of its data with old ones, and so it shares their damage. The lock
 # keeps others from moving that data meanwhile.
-read_back() { run dump "$1" /godwit.backup | cmp - "$work/godwit.backup"; }
+read_back() { dump "$1" | cmp - "$work/godwit.backup"; }
 
 save() {
   open_repository
@@ -134,7 +135,7 @@ save() {
 identify() {
   open_repository
   choose_snapshot "$1"
-  dump "$snapshot" 2>"$work/said" | head -c 64 >"$work/header"
+  dump --no-lock "$snapshot" 2>"$work/said" | head -c 64 >"$work/header"
   read_header "$work/header" || fail "$(cat "$work/said")
 The snapshot $snapshot is damaged, or no backup that this version knows."
   echo "$snapshot $cluster $shards"
@@ -145,7 +146,7 @@ restore() {
   open_repository
   choose_snapshot "$1"
   shift
-  dump "$snapshot" | godwit restore - --directory "$@" || fail "The snapshot $snapshot was not restored."
+  dump --no-lock "$snapshot" | godwit restore - --directory "$@" || fail "The snapshot $snapshot was not restored."
 }
 
 case ${1:-}/$# in

@@ -184,6 +184,20 @@ class DebiansRestic(WithRepository):
         self.finish(waiting)
         self.assertEqual((self.objects("locks"), len(self.snapshots())), ([], 1))
 
+    def test_a_lock_that_ends_between_two_attempts_to_read_back_is_not_taken_for_damage(self):
+        # Later versions of restic try twice in one run. Here two runs with one output stand for that.
+        # `key passwd` holds an exclusive lock while it reads the new password.
+        password, refusal = self.folder / "password", self.folder / "refusal"
+        os.mkfifo(password)
+        self.wrap("restic", f"""case "$*" in *" dump "*)
+            real --cacert "$RESTIC_CACERT" key passwd --new-password-file {password} >/dev/null &
+            {{ real "$@" 2>{refusal}; echo "$RESTIC_PASSWORD" >&3; }} 3>{password}
+            wait
+          esac
+          real "$@" """)
+        self.save(self.start_alone(), words="is stored, and was read back")
+        self.assertIn("already locked exclusively", refusal.read_text())
+
     def test_a_node_that_has_begun_empty_leaves_the_good_snapshots_alone(self):
         node = self.start_alone()
         self.save(node)
