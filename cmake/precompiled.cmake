@@ -40,6 +40,8 @@ function(_godwit_add_precompiled name header output)
   string(TOUPPER "${CMAKE_BUILD_TYPE}" type)
   separate_arguments(flags UNIX_COMMAND "${CMAKE_CXX_FLAGS} ${CMAKE_CXX_FLAGS_${type}}")
   get_directory_property(options DIRECTORY "${PROJECT_SOURCE_DIR}" COMPILE_OPTIONS)
+  # clang names this file in the depfile, where CMake would look for a relative path in another folder.
+  list(TRANSFORM options REPLACE "^(-fsanitize-blacklist=)\\." "\\1${PROJECT_BINARY_DIR}/.")
   get_directory_property(definitions DIRECTORY "${PROJECT_SOURCE_DIR}" COMPILE_DEFINITIONS)
   list(TRANSFORM definitions PREPEND -D)
   list(TRANSFORM arg_HEADERS REPLACE ".+" "#include <\\0>\n")

@@ -87,6 +87,12 @@ class Configured(InFolder):
         output_of("cmake", "--install", self.build, "--prefix", self.folder / "prefix")
         self.assertFalse((self.folder / "prefix").exists())
 
+    def test_precompiled_headers_are_made_once(self):
+        # Every object is compiled again after its header, so this decides what a second build costs.
+        self.configure(TOP, "--preset", "parsers")
+        built = [output_of("cmake", "--build", self.build, "--target", "precompiled_system") for _ in range(2)]
+        self.assertEqual(["Precompiling" in said for said in built], [True, False])
+
     @unittest.skipUnless((TOP / ".git").exists(), "this tree is no git checkout")
     def test_an_archive_knows_its_commit_inside_another_repository(self):
         output_of("git", "init", self.folder)
