@@ -210,7 +210,15 @@ Machine* Brokers::leader_of(raft::GroupId group) {
 // --- processes -----------------------------------------------------------------------------------
 
 void Brokers::start(Machine& machine) {
-  const testkit::WorldProcess process{machine.disk, ++machine.lives, machine.clock, limits_,
+  // A real process draws a unique id. Here it consists of these two numbers, and a converted store
+  // takes the node number of another machine.
+  for (const std::uint8_t last = machine.lives;
+       !process_ids_.emplace(machine.disk.node, ++machine.lives).second;) {
+    if (machine.lives == last) {
+      throw std::runtime_error("a node has started more often than the simulator can count");
+    }
+  }
+  const testkit::WorldProcess process{machine.disk, machine.lives, machine.clock, limits_,
                                       driver_options_of(plan_, machine.disk.is_clustered())};
   testkit::WorldOptions options = options_;
   options.seed = machine.chance.next_u64();

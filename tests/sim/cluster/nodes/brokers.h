@@ -3,6 +3,8 @@
 #pragma once
 
 #include <deque>
+#include <set>
+#include <utility>
 
 #include "tests/sim/cluster/nodes/machine.h"
 #include "tests/sim/trace.h"
@@ -70,6 +72,7 @@ class Brokers {
   testkit::WorldOptions options_;
   std::size_t retained_max_ = plan_.line.number("retained");
   std::uint8_t last_serial_ = 1;
+  std::set<std::pair<NodeId, std::uint8_t>> process_ids_;
   Instant next_look_ = kBegin;
   std::map<std::string, std::size_t> dropped_;  // By the processes that have ended.
   std::deque<Machine> all_;
